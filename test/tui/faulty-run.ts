@@ -115,7 +115,7 @@ export class FaultyRun {
     if (command.type !== 'request') return;
     this.requests.push(command.request);
     if (this.refuses !== null) {
-      this.#apply({ type: 'refused', text: this.refuses });
+      this.#apply({ type: 'refused', text: this.refuses, requests: [command.request] });
       return;
     }
     if (this.recordsAreLate) this.#late.push(command.request);

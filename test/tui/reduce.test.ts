@@ -61,7 +61,10 @@ test('the state of a run is reset when another run opens, or the user leaves or 
     },
     backgroundSearch: { id: 1, text: 'Looking', progress: 0.5 },
     undoableChanges: [{ type: 'pause', text: 'the pause', undoneText: 'Undone.', node: a3 }],
-    pendingFaults: { previousFaultSettings: null, expectedFaults: [], expiresAtMs: 9 },
+    pending: {
+      entries: [{ request: { type: 'kill', node: a3 }, node: a3, topic: 'process', expiresAtMs: 9 }],
+      checkedEvents: facts.events.total,
+    },
   };
   const fresh = { ...run, selected: null, slots: { isShown: true, follow: true } };
   const duel = presetPlace('duel');
@@ -78,7 +81,7 @@ test('the state of a run is reset when another run opens, or the user leaves or 
     overlay: null,
     backgroundSearch: null,
     undoableChanges: [],
-    pendingFaults: null,
+    pending: null,
   });
 });
 

@@ -1,6 +1,6 @@
 /** Sends the user's requests, such as a kill or a proposal, to the session, and shows its answers. */
 import { isPauseRequest, type SessionAnswer, type SessionRequest } from '../../schema/session.js';
-import { isProcessRequest } from '../state/pending-processes.js';
+import { isProcessRequest } from '../state/pending-requests.js';
 import type { ScreenCommand } from '../state/state.js';
 import type { CommandContext, OpenRun } from './context.js';
 import { loadingRecordsMin } from '../state/facts.js';
@@ -15,7 +15,7 @@ export async function sendRequest(
   // A paused cluster answers when all its records are in, so Left need not wait for them to be sorted.
   if (run.feed.cluster.isPaused && run.feed.pendingRecordCount < loadingRecordsMin) run.feed.flushReorderBuffer();
   if (!answer.ok) {
-    store.dispatch({ type: 'refused', text: answer.reason });
+    store.dispatch({ type: 'refused', text: answer.reason, requests: [request] });
     return;
   }
   if (run.isStoppedByLookingBack && ['propose', 'next-decree', 'load'].includes(request.type)) {
@@ -36,22 +36,27 @@ export async function sendRequests(
 ): Promise<void> {
   if (run === null) return;
   const lateReleases = run.subscription?.lateReleases;
-  const refusals: string[] = [];
+  const refusals = new Map<SessionRequest, string>();
   const firstRelease = command.requests.find(({ type }) => type === 'held');
   for (const request of command.requests) {
     const atMs = store.facts.elapsedMs;
     const answer = await sendInOrder(run, request);
     // A released message is listed as held until its receiver reports the step, which may wait for a disk.
     const mayBeReleased = request.type === 'held' && command.releasesRest === true;
-    if (!answer.ok && !mayBeReleased) refusals.push(answer.reason);
+    if (!answer.ok && !mayBeReleased) refusals.set(request, answer.reason);
     else if (request.type !== 'held') run.userRequests.push({ atMs, request });
     // A preset cannot name single messages, and has one action that releases them all.
     if (request === firstRelease) run.userRequests.push({ atMs, request: { type: 'release' } });
   }
-  const [first] = refusals;
+  const [first] = refusals.values();
   const { doneText, undoableChange = null } = command;
   if (first === undefined) store.dispatch({ type: 'taken', text: doneText, undoableChange });
-  else store.dispatch({ type: 'refused', text: `${refusals.length} of ${command.requests.length} failed: ${first}` });
+  else
+    store.dispatch({
+      type: 'refused',
+      text: `${refusals.size} of ${command.requests.length} failed: ${first}`,
+      requests: [...refusals.keys()],
+    });
   if (command.releasesRest === true) lateReleases?.begin();
 }
 

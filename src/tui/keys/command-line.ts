@@ -359,7 +359,7 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   const isOfOneNode = processVerbs.includes(verb) || nodeFaultVerbs.includes(verb);
   return (
     (isOfOneNode
-      ? parseGroupCommand([verb, ...words], facts, (each) => parseCommand(each.join(' '), state, facts))
+      ? parseGroupCommand([verb, ...words], { state, facts }, (each) => parseCommand(each.join(' '), state, facts))
       : null) ??
     parseNodeCommand([verb, ...words], facts) ??
     parseFaultCommand(text, state, facts, null) ??

@@ -26,7 +26,7 @@ import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpen
 import { healAll, mayHealAll } from './heal-all.js';
 import { restartOrAsk, resumeNode } from './node-keys.js';
 import { isDead } from '../state/faults-in-force.js';
-import { expectedNode } from '../state/pending-processes.js';
+import { expectedNode } from '../state/pending-requests.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { promptInPresent } from './time-keys.js';
 import { runPage } from '../screens/pages/run-page.js';

@@ -14,9 +14,9 @@ import {
   isEqual,
   singleEffectRules,
 } from '../../faults/grammar/fault.js';
-import { faultSentence, listNetworkFaults, networkFaultSettings, currentNodeFault } from '../state/faults-in-force.js';
+import { faultSentence, listNetworkFaults, currentNodeFault } from '../state/faults-in-force.js';
 import { type RunFacts, nodeLabelIn, nodeOf, nodesOf } from '../state/facts.js';
-import { expectedNode } from '../state/pending-processes.js';
+import { expectedNetworkFaults, expectedNode } from '../state/pending-requests.js';
 import { isAlive } from '../../views/trace/node-view.js';
 import {
   formatRatio,
@@ -33,7 +33,6 @@ import {
   paceNoteOf,
 } from '../../faults/grammar/node-fault-kinds.js';
 import {
-  type PendingFaults,
   type ScreenCommand,
   type UndoableChange,
   type State,
@@ -59,48 +58,6 @@ import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
 
 type RequestCommand = Extract<ScreenCommand, { type: 'request' }>;
-
-/** A request to change the faults counts as lost if the change does not appear in the trace within this time. */
-const pendingFaultsTimeoutMs = 2_000;
-
-/** The network faults after all pending requests of this dashboard are carried out. */
-export function expectedNetworkFaults({ pendingFaults, nowMs }: State, facts: RunFacts): NetworkFaults {
-  const now = networkFaultSettings(facts);
-  const last = pendingFaults?.expectedFaults.at(-1);
-  if (pendingFaults === null || last === undefined || nowMs > pendingFaults.expiresAtMs) return now;
-  const isFirstAwaited = pendingFaults.previousFaultSettings === facts.cluster.faultSettings;
-  return isFirstAwaited || pendingFaults.expectedFaults.some((network) => areSameNetworkFaults(network, now))
-    ? last
-    : now;
-}
-
-/**
- * Returns the fault changes that we have requested but not yet seen in the trace, including the new requests in
- * `commands`.
- */
-export function pendingFaultsAfter(
-  state: State,
-  commands: readonly ScreenCommand[],
-  facts: RunFacts,
-): PendingFaults | null {
-  const networks = commands.flatMap((command) =>
-    'expectedFaults' in command && command.expectedFaults !== undefined ? [command.expectedFaults] : [],
-  );
-  if (networks.length === 0) return arePendingFaultsApplied(state.pendingFaults, facts) ? null : state.pendingFaults;
-  const isFresh = expectedNetworkFaults(state, facts) === networkFaultSettings(facts);
-  const before = isFresh || state.pendingFaults === null ? null : state.pendingFaults;
-  return {
-    previousFaultSettings: before === null ? facts.cluster.faultSettings : before.previousFaultSettings,
-    expectedFaults: [...(before?.expectedFaults ?? []), ...networks],
-    expiresAtMs: state.nowMs + pendingFaultsTimeoutMs,
-  };
-}
-
-/** Whether the network's current faults equal those in this dashboard's latest request. */
-function arePendingFaultsApplied(asked: PendingFaults | null, facts: RunFacts): boolean {
-  const last = asked?.expectedFaults.at(-1);
-  return last !== undefined && areSameNetworkFaults(last, networkFaultSettings(facts));
-}
 
 /**
  * Compares only the fault rules and the partition groups. The arguments may also contain a random seed, which is
@@ -134,7 +91,6 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
     type: 'request',
     request: areSameNetworkFaults(faultsAfter(narrow, before), after) ? narrow : { type: 'faults', ...after },
     doneText: outlastingNotice(fault, before, after, facts) ?? asSentence(text),
-    expectedFaults: after,
     ...(areSameNetworkFaults(before, after) ? {} : { undoableChange: { type: 'network', text, before, after } }),
   };
 }
@@ -146,7 +102,7 @@ export function setLossRatio(state: State, facts: RunFacts, node: NodeId | null,
  *   command removes `replaced`. Otherwise `replaced` is not removed.
  */
 function addFault(state: State, facts: RunFacts, fault: Fault, replaced: Fault | null): ScreenCommand {
-  if (isNodeFault(fault)) return setNodeFault(facts, fault);
+  if (isNodeFault(fault)) return setNodeFault(state, facts, fault);
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
   const done = unsentTypeNotice(fault, nodesOf(facts)) ?? `Fault added: ${sentence}.`;
   const before = expectedNetworkFaults(state, facts);
@@ -182,7 +138,7 @@ function unsentTypeNotice(fault: Fault, names: NamedNodes): string | null {
 }
 
 export function removeFault(state: State, facts: RunFacts, fault: Fault): RequestCommand {
-  if (isNodeFault(fault)) return setNodeFault(facts, { ...inactiveFaultOf(fault.type), node: fault.node });
+  if (isNodeFault(fault)) return setNodeFault(state, facts, { ...inactiveFaultOf(fault.type), node: fault.node });
   const sentence = faultSentence(fault, nodesOf(facts), facts.cluster.pace);
   const before = expectedNetworkFaults(state, facts);
   const done = `Removed the fault "${faultCommandText(fault, nodesOf(facts))}".`;
@@ -190,10 +146,10 @@ export function removeFault(state: State, facts: RunFacts, fault: Fault): Reques
 }
 
 /** Begins or ends a fault within a node. */
-function setNodeFault(facts: RunFacts, request: NodeFaultRequest): RequestCommand {
+function setNodeFault(state: State, facts: RunFacts, request: NodeFaultRequest): RequestCommand {
   const { node, ...after } = request;
   const text = `${nodeLabelIn(facts, node)} ${nodeFaultStateText(after)}${paceNoteOf(after, facts.cluster.pace)}`;
-  const view = nodeOf(facts, node);
+  const view = expectedNode(state, facts, node);
   const before = view === null ? inactiveFaultOf(after.type) : currentNodeFault(after.type, view);
   const doneText = isActiveFault(after) ? `Fault added: ${text}.` : `${text}.`;
   return { type: 'request', request, doneText, undoableChange: { type: 'within', text, node, before, after } };
@@ -217,7 +173,7 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
     const after = undoNetworkFaults(now, deed);
     if (after === null) return null;
     const doneText = undoneText(networkFaultsOnlyIn(now, after), networkFaultsOnlyIn(after, now), facts);
-    return { type: 'request', request: { type: 'faults', ...after }, doneText, expectedFaults: after };
+    return { type: 'request', request: { type: 'faults', ...after }, doneText };
   }
   const node = expectedNode(state, facts, deed.node);
   if (node === null) return null;
@@ -275,7 +231,6 @@ function setNetworkFaults(before: NetworkFaults, after: NetworkFaults, doneText:
     type: 'request',
     request,
     doneText,
-    expectedFaults: after,
     ...(areSameNetworkFaults(before, after) ? {} : { undoableChange }),
   };
 }
@@ -417,11 +372,11 @@ function endNetworkFaults(action: Exclude<RuleAction, LinkFault>, state: State, 
 /** Begins or ends one fault. */
 function changeFault(fault: Fault, state: State, facts: RunFacts, replaced: Fault | null): ParsedCommand {
   if (isNodeFault(fault)) {
-    const node = nodeOf(facts, fault.node);
+    const node = expectedNode(state, facts, fault.node);
     if (!isActiveFault(fault))
       return node?.nodeFaults[fault.type] === undefined
         ? requestRejected(`${nodeLabelIn(facts, fault.node)} ${nodeFaultStateText(fault)}.`)
-        : parsedCommands(setNodeFault(facts, fault));
+        : parsedCommands(setNodeFault(state, facts, fault));
     if (endsWithProcess(fault.type) && node !== null && !isAlive(node))
       return requestRejected(`${node.label} is not running: restart it first.`);
   }

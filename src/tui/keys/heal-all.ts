@@ -4,9 +4,9 @@ import type { SessionRequest } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { heldMessageRequest } from '../screens/fault-panel.js';
-import { nodesOf, type RunFacts } from '../state/facts.js';
+import type { RunFacts } from '../state/facts.js';
 import { currentNodeFault, isDead, nodeFaultsInForce } from '../state/faults-in-force.js';
-import { expectedNode } from '../state/pending-processes.js';
+import { expectedNetworkFaults, expectedNodes } from '../state/pending-requests.js';
 import {
   askQuestion,
   currentListPage,
@@ -15,7 +15,7 @@ import {
   type Transition,
   transitionTo,
 } from '../state/state.js';
-import { expectedNetworkFaults, healNetwork, namedFaultsText } from './fault-requests.js';
+import { healNetwork, namedFaultsText } from './fault-requests.js';
 import { mayControl, type Permission } from './key-row.js';
 import { restartDanger } from './node-keys.js';
 
@@ -29,13 +29,13 @@ export const mayHealAll: Permission = (state, facts) =>
 /** Asks first if a restart is unsafe, as the key r does. */
 export function healAll(state: State, facts: RunFacts): Transition {
   const repairs = repairsOf(state, facts);
-  const { expectedFaults, undoableChange } = healNetwork(state, facts);
+  const { undoableChange } = healNetwork(state, facts);
   const command: ScreenCommand = {
     type: 'requests',
     requests: repairs.flatMap(({ requests }) => requests),
     doneText: `All faults have ended: ${repairs.map(({ text }) => text).join('; ')}.`,
     releasesRest: true,
-    ...(undoableChange && expectedFaults && { undoableChange, expectedFaults }),
+    ...(undoableChange && { undoableChange }),
   };
   // An open list would hide how the cluster recovers.
   const next = currentListPage(state) === null ? state : { ...state, overlay: null };
@@ -82,9 +82,6 @@ function repairsOf(state: State, facts: RunFacts): readonly Repair[] {
   ];
   return repairs.filter(({ requests }) => requests.length > 0);
 }
-
-const expectedNodes = (state: State, facts: RunFacts): readonly NodeView[] =>
-  nodesOf(facts).map((node) => expectedNode(state, facts, node.node) ?? node);
 
 const namedNodesMax = 4;
 

@@ -169,12 +169,12 @@ const lossForm = (
 /** The text prompts of the run screen and the home screen. The playground has its own prompts. */
 export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   propose: {
-    prompt: (_state, facts) => protocolScreenOf(facts).inputPrompt(facts),
+    prompt: (state, facts) => protocolScreenOf(facts).inputPrompt(state, facts),
     hint: (text, state, facts) => protocolScreenOf(facts).inputHint(text, state, facts),
     parse: (text, state, facts) => protocolScreenOf(facts).parseProposalInput(text, state, facts),
   },
   'propose-late': {
-    prompt: (_state, facts) => protocolScreenOf(facts).lateProposal?.prompt(facts) ?? '',
+    prompt: (state, facts) => protocolScreenOf(facts).lateProposal?.prompt(state, facts) ?? '',
     hint: (text, state, facts) => protocolScreenOf(facts).lateProposal?.hint(text, state, facts) ?? '',
     parse: (text, state, facts) => protocolScreenOf(facts).parseProposeCommand(text, state, facts),
   },
@@ -291,7 +291,7 @@ function completeInput(state: State, facts: RunFacts): Transition {
   if (
     overlay.purpose === 'propose' &&
     facts.playState === null &&
-    protocolScreenOf(facts).lateProposal?.isPossible(facts)
+    protocolScreenOf(facts).lateProposal?.isPossible(state, facts)
   )
     return transitionTo({ ...state, overlay: { ...overlay, purpose: 'propose-late' } });
   const [before, after] = splitAtCursor(overlay);

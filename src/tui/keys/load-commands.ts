@@ -5,8 +5,9 @@ import { requestRejected } from '../../schema/session.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { workloadWords } from '../../views/words/log-words.js';
 import { type RunFacts, nodeNamed } from '../state/facts.js';
-import { type ParsedCommand, parsedCommands, type ScreenCommand } from '../state/state.js';
+import { type ParsedCommand, parsedCommands, type ScreenCommand, type State } from '../state/state.js';
 import { loadClientLabels } from '../parts/throughput-pane.js';
+import { expectedNodes } from '../state/pending-requests.js';
 
 export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 'load off'];
 
@@ -24,8 +25,11 @@ export const defaultLoad: LoadWorkload = {
 const outstandingRequestsMax = 10_000;
 const operationBytesMax = 4_096;
 
-export function toggleLoad(facts: RunFacts): ScreenCommand {
-  return loadClientLabels(facts).length > 0 ? stopLoadCommand : startLoadCommand(defaultLoad, null, 'every client');
+export const isLoadExpected = (state: State, facts: RunFacts): boolean =>
+  loadClientLabels(expectedNodes(state, facts)).length > 0;
+
+export function toggleLoad(state: State, facts: RunFacts): ScreenCommand {
+  return isLoadExpected(state, facts) ? stopLoadCommand : startLoadCommand(defaultLoad, null, 'every client');
 }
 
 const stopLoadCommand: ScreenCommand = {

@@ -12,7 +12,7 @@ import {
   type UndoableChange,
 } from '../state/state.js';
 import { promptInPresent } from './time-keys.js';
-import { expectedNode } from '../state/pending-processes.js';
+import { expectedNode, pendingProcessRequest } from '../state/pending-requests.js';
 import { nodeKeyRank, viewerRank } from './footer-keys.js';
 import { ask, type KeySection, mayControl, type Permission, suggestLosses } from './key-row.js';
 
@@ -81,10 +81,9 @@ const mayStopNode = checkSelectedNode((node) => (isAlive(node) ? null : `${node.
 
 /** A node that was asked to stop can be killed until it has ended. */
 const mayKillNode: Permission = (state, facts) =>
-  mayStopNode(
-    { ...state, pendingProcesses: state.pendingProcesses.filter((each) => each.processState !== 'stopped') },
-    facts,
-  );
+  state.selected !== null && pendingProcessRequest(state, facts, state.selected)?.type === 'stop'
+    ? mayControl(state, facts)
+    : mayStopNode(state, facts);
 
 const mayRestartNode = checkSelectedNode((node) =>
   isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null,
@@ -117,9 +116,10 @@ export const nodeKeys: KeySection = {
     },
     {
       keys: 'z space',
-      rank: (state, facts) => (nodeOf(facts, state.selected)?.processState === 'paused' ? 2 : null),
+      rank: (state, facts) => (expectedNode(state, facts, state.selected)?.processState === 'paused' ? 2 : null),
       hint: 'pause node',
-      currentHint: (state, facts) => (nodeOf(facts, state.selected)?.processState === 'paused' ? 'resume' : null),
+      currentHint: (state, facts) =>
+        expectedNode(state, facts, state.selected)?.processState === 'paused' ? 'resume' : null,
       label: 'pause the selected node (SIGSTOP), or resume it',
       effect: withSelectedNode((node) => (node.processState === 'paused' ? resumeNode(node) : pauseByKey(node))),
       whyUnavailable: mayPauseNode,

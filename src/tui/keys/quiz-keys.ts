@@ -17,6 +17,7 @@ import { type KeySection, mayControl, type Permission } from './key-row.js';
 import { move } from './list-keys.js';
 import { startAgain } from './run-keys.js';
 import { goToEvent } from './time-keys.js';
+import { isPauseExpected } from '../state/pending-requests.js';
 
 /** While questions are on, a key that takes a step shows it only after its question. */
 export const withQuestionFirst =
@@ -61,7 +62,7 @@ function toggleQuiz(before: State, facts: RunFacts): Transition {
   const state = withFooterNotice({ ...before, quiz: newQuiz, playbackSpeed: null }, text, 'info');
   if (state.screen === 'play' || state.guide !== null) return transitionTo(state);
   const canPause = mayControl(state, { ...facts, viewedEvent: null }) === null && !cluster.isManuallyStarted;
-  if (canPause && !cluster.isPaused)
+  if (canPause && !isPauseExpected(state, facts))
     return transitionTo(state, { type: 'request', request: { type: 'pause-cluster' }, doneText: '' });
   if (canPause || state.atEvent !== null) return transitionTo(state);
   // A run that is over begins again. One that we cannot pause goes on behind a frozen screen.

@@ -2,11 +2,10 @@
 import { type PaceName, paceNames } from '../../faults/pace.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { isAlive, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
-import { isHostedRun, nodesOf, ownedProcessCount, type RunFacts } from '../state/facts.js';
+import { isHostedRun, ownedProcessCount, type RunFacts } from '../state/facts.js';
 import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } from '../state/menu.js';
 import type { Direction } from '../state/list-window.js';
-import { loadClientLabels } from '../parts/throughput-pane.js';
-import { toggleLoad } from './load-commands.js';
+import { isLoadExpected, toggleLoad } from './load-commands.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { killNode } from './node-keys.js';
 import {
@@ -34,11 +33,12 @@ import {
 import { beginStepByStep, mayGoStepByStep, runOnFromStepByStep } from './pause-keys.js';
 import { promptInPresent } from './time-keys.js';
 import { runPage } from '../screens/pages/run-page.js';
+import { expectedNodes, expectedPace } from '../state/pending-requests.js';
 
 const mayPropose: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);
   if (refusal !== null) return refusal;
-  const clients = [...facts.cluster.nodes.values()].filter((node) => node.roles.includes('client'));
+  const clients = expectedNodes(state, facts).filter((node) => node.roles.includes('client'));
   if (clients.length === 0) {
     return facts.cluster.isManuallyStarted
       ? 'Only a client can submit a value, and no client has started yet. Start a client in another terminal.'
@@ -71,7 +71,7 @@ const mayChangePace =
     if (refusal !== null) return refusal;
     const ofProtocol = protocolScreenOf(facts).unavailableReasons.whyNoPaceChange;
     if (ofProtocol !== null) return ofProtocol;
-    const { pace } = facts;
+    const pace = expectedPace(state, facts);
     if (paceNames[paceNames.indexOf(pace) + direction] !== undefined) return null;
     return direction === 1 ? 'This is the fastest pace.' : mayGoStepByStep(state, facts);
   };
@@ -79,7 +79,7 @@ const mayChangePace =
 const mayKillAll: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);
   if (refusal !== null) return refusal;
-  return nodesToKill(facts).length > 0 ? null : 'No node is running.';
+  return nodesToKill(state, facts).length > 0 ? null : 'No node is running.';
 };
 
 /** Checks whether the run can be started again. That is possible only if the dashboard itself opened the run. */
@@ -112,9 +112,9 @@ const controlKeys: KeySection = {
       keys: 'b',
       rank: (state) => (areChartsShown(state) ? 2 : 10),
       hint: 'add load',
-      currentHint: (_state, facts) => (loadClientLabels(facts).length > 0 ? 'stop load' : null),
+      currentHint: (state, facts) => (isLoadExpected(state, facts) ? 'stop load' : null),
       label: 'generate load in a replicated log: all clients keep sending operations until you press this key again',
-      effect: (state, facts) => transitionTo(state, toggleLoad(facts)),
+      effect: (state, facts) => transitionTo(state, toggleLoad(state, facts)),
       whyUnavailable: mayToggleLoad,
     },
     {
@@ -231,7 +231,7 @@ function changePace(state: State, facts: RunFacts, direction: Direction): Transi
     return transitionTo({ ...state, playbackSpeed });
   }
   if (state.isStepByStep) return runOnFromStepByStep(state);
-  const pace = paceNames[paceNames.indexOf(facts.pace) + direction];
+  const pace = paceNames[paceNames.indexOf(expectedPace(state, facts)) + direction];
   return pace === undefined ? beginStepByStep(state) : transitionTo(state, setPace(pace));
 }
 
@@ -242,7 +242,7 @@ export const setPace = (pace: PaceName): ScreenCommand => ({
 });
 
 function askToKillAll(state: State, facts: RunFacts): Transition {
-  const commands = nodesToKill(facts).map(killNode);
+  const commands = nodesToKill(state, facts).map(killNode);
   const whom = commands.length === 1 ? 'the only node' : `all ${commands.length} nodes`;
   return transitionTo(askQuestion(state, `Kill ${whom} at once?`, commands));
 }
@@ -251,8 +251,8 @@ function askToKillAll(state: State, facts: RunFacts): Transition {
  * Lists the live nodes whose process can be killed. When the cluster runs external ("hosted") programs, the clients and
  * services are left out, since they run inside paxos-tui itself.
  */
-function nodesToKill(facts: RunFacts): readonly NodeView[] {
-  return nodesOf(facts).filter((node) => isAlive(node) && (node.pid !== null || !isHostedRun(facts)));
+function nodesToKill(state: State, facts: RunFacts): readonly NodeView[] {
+  return expectedNodes(state, facts).filter((node) => isAlive(node) && (node.pid !== null || !isHostedRun(facts)));
 }
 
 // Functions that leave a run. If leaving would end processes or discard unsaved playground moves, the user must confirm

@@ -22,6 +22,7 @@ import {
 import { isInPast, rankOf, timeRank, viewerRank } from './footer-keys.js';
 import { type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
 import { pauseKey, stepCluster } from './pause-keys.js';
+import { isPauseExpected } from '../state/pending-requests.js';
 
 /** Checks whether the run has past events. */
 const maySeek: Permission = (state, facts) => {
@@ -222,7 +223,7 @@ const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(st
 
 /** Whether the screen shows the newest event of a paused cluster or of a simulation. */
 const canStepCluster = (state: State, facts: RunFacts): boolean =>
-  (facts.cluster.isPaused || facts.clockState !== null) &&
+  (isPauseExpected(state, facts) || facts.clockState !== null) &&
   facts.kind !== 'recorded' &&
   facts.endReason === null &&
   currentEvent(state, facts) >= facts.events.total;
@@ -307,7 +308,7 @@ const previousStepEnd = (state: State, facts: RunFacts): number =>
 function stepBack(state: State, facts: RunFacts): Transition {
   if (isOnSteps(state)) return stepBehindPage(state, -1);
   // Real processes may still be taking the step that Left is to undo.
-  const mayBeStepping = facts.kind === 'live' && state.atEvent === null && facts.cluster.isPaused;
+  const mayBeStepping = facts.kind === 'live' && state.atEvent === null && isPauseExpected(state, facts);
   return mayBeStepping ? transitionTo(state, { type: 'step-back' }) : goToPreviousStep(state, facts);
 }
 

@@ -11,6 +11,7 @@ import { nodesOf, type RunFacts } from '../state/facts.js';
 import { selectionOf } from '../state/selected-message.js';
 import type { State } from '../state/state.js';
 import { warn } from '../terminal/look.js';
+import { pendingWordOf } from '../state/pending-requests.js';
 
 export const nodeTabs = (shown: 'picture' | 'table' | 'diagram' | 'charts'): readonly FrameTab[] => [
   { key: '0', name: 'Cluster', isShown: shown === 'picture' },
@@ -41,7 +42,14 @@ export function paintPicturePane(
   }: { readonly arrangement: Arrangement; readonly rows: number; readonly isAlone: boolean },
 ): readonly string[] {
   const picture = pictureOf(facts);
-  const lines = paintPicture(picture, arrangement, networkOf(facts), selectionOf(state, facts)).rows();
+  const groups = picture.groups.map((group) => ({
+    ...group,
+    cards: group.cards.map((card) => {
+      const pendingWord = pendingWordOf(state, facts, card.node);
+      return pendingWord === null ? card : { ...card, pendingWord };
+    }),
+  }));
+  const lines = paintPicture({ ...picture, groups }, arrangement, networkOf(facts), selectionOf(state, facts)).rows();
   const parts = hindrances(facts).map((text) => ({ text, paint: warn }));
   const title = { ...nodePaneTitle(state, 'picture', isAlone), parts, rightText: picture.cornerText };
   return framedRows(

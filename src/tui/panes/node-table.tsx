@@ -19,10 +19,12 @@ import {
   nameColumn,
   stateCharacter,
   stateColumn,
+  stateTitle,
   textColumn,
   worstFaultText,
 } from '../parts/column.js';
 import { protocolViews } from '../../protocols/views.js';
+import { pendingWordOf } from '../state/pending-requests.js';
 
 type Props = {
   readonly state: State;
@@ -92,7 +94,10 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
                 key={node.node}
                 node={node}
                 facts={facts}
-                columns={isWhole ? wholeColumns : cellColumns(cellWidth)}
+                columns={withPendingWord(
+                  isWhole ? wholeColumns : cellColumns(cellWidth),
+                  pendingWordOf(state, facts, node.node),
+                )}
                 nameWidth={nameWidth}
                 width={isWhole ? width - 1 : cellWidth}
                 pointer={node.node === state.selected ? glyphs.pointer : ''}
@@ -103,6 +108,13 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
         </Box>
       ))}
     </Box>
+  );
+}
+
+function withPendingWord(columns: readonly Column[], word: string | null): readonly Column[] {
+  if (word === null) return columns;
+  return columns.map((each) =>
+    each.title === stateTitle ? { ...each, text: () => word, look: () => looks.warn } : each,
   );
 }
 

@@ -86,10 +86,12 @@ export const faultsColumn = textColumn(
   () => looks.warn,
 );
 
+export const stateTitle = 'state';
+
 /** The column for a node's state, such as "up". If a running node is waiting for something, that is shown instead. */
 export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   textColumn(
-    'state',
+    stateTitle,
     (node, facts, width) => {
       const word = wordOf(node, facts, width);
       const [wait] = word === 'up' ? currentWaits(node, facts) : [];

@@ -9,6 +9,7 @@ import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parse
 import type { Column } from './column.js';
 import type { Glyphs } from '../terminal/look.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
+import { expectedNode } from '../state/pending-requests.js';
 
 export type ProtocolScreen = {
   /** The current decree (instance of single-decree Paxos); null for protocols that fill log slots instead. */
@@ -34,7 +35,7 @@ export type ProtocolScreen = {
   readonly routineMessagesText: string | null;
 
   /** The prompt of the input line that the `p` key opens. The next two methods give its hint and parse its text. */
-  inputPrompt(facts: RunFacts): string;
+  inputPrompt(state: State, facts: RunFacts): string;
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
@@ -42,8 +43,8 @@ export type ProtocolScreen = {
   suggestedInputs(facts: RunFacts): readonly string[];
   /** A second form of the input line, which Tab switches to: it proposes a value although the decision is made. */
   readonly lateProposal?: {
-    isPossible(facts: RunFacts): boolean;
-    prompt(facts: RunFacts): string;
+    isPossible(state: State, facts: RunFacts): boolean;
+    prompt(state: State, facts: RunFacts): string;
     hint(text: string, state: State, facts: RunFacts): string;
   };
   /** The protocol's own commands for the `:` command line. */
@@ -125,7 +126,7 @@ export const lastRequestsOf = (facts: RunFacts): readonly string[] => [
 
 /** The selected node if it is a running client, else null. */
 export function selectedRunningClient(state: State, facts: RunFacts): NodeId | null {
-  const client = nodeOf(facts, state.selected);
+  const client = expectedNode(state, facts, state.selected);
   return client?.client != null && client.processState === 'up' ? client.node : null;
 }
 

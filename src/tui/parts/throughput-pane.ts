@@ -2,6 +2,7 @@
 import { pushAll } from '../../collections/long-lists.js';
 import { workloadWords } from '../../views/words/log-words.js';
 import { type RunFacts, nodesOf } from '../state/facts.js';
+import type { NodeView } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { type Glyphs, dim, good, warn } from '../terminal/look.js';
 import type { TitlePart } from './frame.js';
@@ -11,8 +12,8 @@ import { formatDuration, formatRate } from '../../views/words/figures.js';
 import { recentFigures } from '../../views/requests/shown-figures.js';
 import type { RequestCounts } from '../../views/requests/request.js';
 
-export const loadClientLabels = (facts: RunFacts): readonly string[] =>
-  nodesOf(facts)
+export const loadClientLabels = (nodes: readonly NodeView[]): readonly string[] =>
+  nodes
     .filter(({ client, processState }) => client?.workload?.type === 'load' && processState === 'up')
     .map(({ label }) => label);
 
@@ -43,7 +44,7 @@ export function throughputRows(title: string, facts: RunFacts, width: number, ro
 
 function trafficTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const { requests } = facts.cluster;
-  const who = loadClientLabels(facts);
+  const who = loadClientLabels(nodesOf(facts));
   const load = nodesOf(facts).find(({ label }) => label === who[0])?.client?.workload ?? null;
   const parts: TitlePart[] = [];
   const mayChange = facts.mayControl && facts.endReason === null;

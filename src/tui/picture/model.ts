@@ -64,6 +64,8 @@ export type Card = {
   readonly presence: 'up' | 'paused' | 'dead' | 'absent';
   /** What is wrong with the node, such as "killed" or "loss 20%". */
   readonly trouble: Span | null;
+  /** What the user has asked for, such as "killing…", until the trace shows it. It comes before every other word. */
+  readonly pendingWord?: string;
   /** Whether the violation on the screen needs this node (`violation.ts`). Its frame is red then. */
   readonly isCulprit?: boolean;
   /** The node's part at the moment, such as "leader" or "phase 2". */

@@ -28,8 +28,8 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   grid.put(x, y, `${topLeft}${level.repeat(width - 2)}${topRight}`, look);
   grid.put(x, y + height - 1, `${bottomLeft}${level.repeat(width - 2)}${bottomRight}`, look);
   const afterName = grid.put(x + 1, y, ` ${card.name} `, card.presence === 'dead' ? 'bad' : 'bold', width - 2);
-  const isUp = card.presence === 'up';
-  const word = isUp ? card.standing : card.trouble;
+  const isUp = card.presence === 'up' && card.pendingWord === undefined;
+  const word = pendingSpan(card, width - 4) ?? (isUp ? card.standing : card.trouble);
   // On a narrow frame, that a node is dead or leads comes before its ballot.
   const wordWidth = word !== null && (!isUp || card.isLeader) ? widthOf(word.text) + 1 : 0;
   const tag = afterName + widthOf(card.tag ?? '') + wordWidth < x + width - 1 ? (card.tag ?? '') : '';
@@ -80,6 +80,9 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
     if (spansWidth(dots) <= room) grid.putSpans(x + width - 2 - spansWidth(dots), y + 1, stale(dots), room);
   }
 }
+
+const pendingSpan = ({ pendingWord }: Card, room: number): Span | null =>
+  pendingWord === undefined ? null : span(truncate(pendingWord, room), 'warn');
 
 /** A running node's fault shrinks to a mark before the row beside it is cut. */
 function lowerWordOf({ presence, trouble, isLeader }: Card, row: CardRow | undefined, room: number): Span | null {
@@ -163,6 +166,11 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
     first === null ? spans : [first, span(' '), ...spans];
   const fits = (spans: readonly Span[]): boolean => spansWidth(spans) <= room;
   const whole = (spans: readonly Span[]): readonly Span[] => values.fit(spans, Number.POSITIVE_INFINITY);
+  const pending = pendingSpan(card, room);
+  if (pending !== null) {
+    const texts = [...(lines ?? []).map(whole), wholeRowSpans(card.summary, room, values), whole([brief])];
+    return texts.map((spans) => headed(pending, spans)).find(fits) ?? [pending];
+  }
   if (form === 'line' && lines !== undefined) {
     const texts = [trouble, mark].flatMap((fault) => lines.map((spans) => headed(lead, headed(fault, whole(spans)))));
     const text = texts.find(fits) ?? fitted(headed(lead ?? mark, lines.at(-1) ?? []), room, values);

@@ -5,44 +5,48 @@ import { shortOperation } from '../../../views/words/log-words.js';
 import { quotedUnlessNumber } from '../../../views/words/words.js';
 import { nodeLabelIn, nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { type ParsedCommand, parsedCommands, type ScreenCommand, type State } from '../../../tui/state/state.js';
+import { expectedDecree } from '../../../tui/state/pending-requests.js';
 
 /** The value that a quorum has accepted in the current decree, whether or not a node knows that. */
 const settledValue = ({ cluster, chosenProposal }: RunFacts): string | null =>
   (cluster.chosenProposal ?? chosenProposal)?.value ?? null;
 
-/** Whether no other value can win the current decree. */
-export const isDecreeSettled = (facts: RunFacts): boolean => settledValue(facts) !== null;
+/** Whether no other value can win the current decree. One that the picture does not show yet counts as open. */
+export const isDecreeSettled = (state: State, facts: RunFacts): boolean =>
+  expectedDecree(state, facts) === facts.cluster.decree && settledValue(facts) !== null;
 
 const settledText = (facts: RunFacts): string =>
   `Decree ${facts.cluster.decree} has chosen ${quotedUnlessNumber(shortOperation(settledValue(facts) ?? ''))}`;
 
 const proposersOf = (facts: RunFacts) => nodesOf(facts).filter((node) => node.roles.includes('proposer'));
 
-export const proposalPrompt = (facts: RunFacts): string =>
-  `Propose for decree ${facts.cluster.decree + (isDecreeSettled(facts) ? 1 : 0)}:`;
+export const proposalPrompt = (state: State, facts: RunFacts): string =>
+  `Propose for decree ${expectedDecree(state, facts) + (isDecreeSettled(state, facts) ? 1 : 0)}:`;
 
-export function proposalHint(_text: string, _state: State, facts: RunFacts): string {
+export function proposalHint(_text: string, state: State, facts: RunFacts): string {
   const labels = proposersOf(facts).map((node) => node.label);
   const pick = labels.length > 1 ? ` "99 ${labels.at(-1)}" picks the proposer.` : '';
-  if (!isDecreeSettled(facts)) return `Type a value, such as 99. It competes with the clients' other values.${pick}`;
+  if (!isDecreeSettled(state, facts))
+    return `Type a value, such as 99. It competes with the clients' other values.${pick}`;
   const { decree } = facts.cluster;
   const next = `${settledText(facts)}, so your value opens decree ${decree + 1}, alone.`;
   return `${next} Tab tries it in decree ${decree} instead.${pick}`;
 }
 
-export const lateProposalPrompt = ({ cluster }: RunFacts): string => `Propose for decree ${cluster.decree}:`;
+export const lateProposalPrompt = (state: State, facts: RunFacts): string =>
+  `Propose for decree ${expectedDecree(state, facts)}:`;
 
 export const lateProposalHint = (text: string, state: State, facts: RunFacts): string =>
-  isDecreeSettled(facts)
+  isDecreeSettled(state, facts)
     ? `${settledText(facts)}. Can your value change that? Tab goes back to decree ${facts.cluster.decree + 1}.`
     : proposalHint(text, state, facts);
 
 /** Parses the text after the key `p`. After a decision, the value gets the next decree for itself. */
-export const parseProposalInput = (text: string, _state: State, facts: RunFacts): ParsedCommand =>
-  parseProposal(text, facts, isDecreeSettled(facts) ? proposeInNextDecree : proposeInCurrentDecree);
+export const parseProposalInput = (text: string, state: State, facts: RunFacts): ParsedCommand =>
+  parseProposal(text, facts, isDecreeSettled(state, facts) ? proposeInNextDecree : proposeInCurrentDecree(state));
 
-export const parseCurrentDecreeProposal = (text: string, _state: State, facts: RunFacts): ParsedCommand =>
-  parseProposal(text, facts, proposeInCurrentDecree);
+export const parseCurrentDecreeProposal = (text: string, state: State, facts: RunFacts): ParsedCommand =>
+  parseProposal(text, facts, proposeInCurrentDecree(state));
 
 type Propose = (facts: RunFacts, value: string, proposer: NodeId | null) => ScreenCommand;
 
@@ -72,12 +76,15 @@ const proposeInNextDecree: Propose = (facts, value, proposer) => ({
   doneText: `${proposedText(facts, value, proposer)} for decree ${facts.cluster.decree + 1}.`,
 });
 
-const proposeInCurrentDecree: Propose = (facts, value, proposer) => {
-  const winner = facts.cluster.chosenProposal;
-  const late = winner === null ? '' : `, but "${winner.value}" is already chosen. To have your value decided, press p`;
-  return {
-    type: 'request',
-    request: { type: 'propose', value, proposer, client: null, requestId: typedRequestId },
-    doneText: `${proposedText(facts, value, proposer)}${late}.`,
+const proposeInCurrentDecree =
+  (state: State): Propose =>
+  (facts, value, proposer) => {
+    const winner = isDecreeSettled(state, facts) ? facts.cluster.chosenProposal : null;
+    const late =
+      winner === null ? '' : `, but "${winner.value}" is already chosen. To have your value decided, press p`;
+    return {
+      type: 'request',
+      request: { type: 'propose', value, proposer, client: null, requestId: typedRequestId },
+      doneText: `${proposedText(facts, value, proposer)}${late}.`,
+    };
   };
-};
