@@ -3,15 +3,16 @@
  * [LOAD...]]]]`. Each runs real clusters in a pseudo-terminal of 120x36. They take turns, so that a drift in the
  * machine's speed affects both. A SCENE is measured alone:
  * - `slow` is a load in slow motion, `loss` adds 30 % loss, and `charts` switches between the picture and the charts.
+ * - `rest` is the CPU of all processes in a run that is idle, and `kill` the time until a card says "killed".
  * - `full` runs each LOAD of full-speed.ts once, and `memory` runs it for ten minutes, in this checkout only.
  * With `none` as CHECKOUT, nothing is compared.
- * The figures are those of the dashboard's process, which also supervises the workers.
+ * The other figures are those of the dashboard's process, which also supervises the workers.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { median, percentile, print } from './figures.js';
-import { cpuMsOf, type MeasuredTerminal, openTerminal } from './measured-terminal.js';
+import { cpuMsOf, familyOf, type MeasuredTerminal, openTerminal } from './measured-terminal.js';
 import { compareAtFullSpeed, loads, watchMemory } from './full-speed.js';
 
 const [root = '.', otherPath, pairsText = '3', onlyScene, ...loadNames] = process.argv.slice(2);
@@ -20,7 +21,15 @@ const measuredMs = 8_000;
 const settleMs = 4_000;
 const keysPerRun = 100;
 const longRunEvents = 200_000;
-const aims = { cpuRatio: 1, lossCpuRatio: 1.1, keyMs: 50, bytesRatio: 1 / 3, filterRatio: 2 };
+const aims = {
+  cpuRatio: 1,
+  lossCpuRatio: 1.1,
+  keyMs: 50,
+  bytesRatio: 1 / 3,
+  filterRatio: 2,
+  restCpuRatio: 1.15,
+  killMs: 200,
+};
 
 type Cost = { readonly percent: number; readonly framesPerSecond: number; readonly kBPerSecond: number };
 type Run = { readonly loaded: Cost; readonly frozen: Cost; readonly decided: Cost; readonly keysMs: readonly number[] };
@@ -31,10 +40,20 @@ const scenes = [
   ['decided', 'a decided run'],
 ] as const;
 
+/** `settled` is on the screen once the preset's own requests are answered. */
+const restingRuns = [
+  { preset: 'run2', settled: / all (?:learners and clients )?know/, victim: 'a3' },
+  { preset: 'replicas', settled: /│ delete A +│.*\n.*│ got ok/, victim: 'r2' },
+] as const;
+const restMs = { settling: 3_000, measured: 7_000 };
+const killsPerRun = 5;
+
 const singleScenes = new Map([
   ['loss', compareUnderLoss],
   ['charts', compareCharts],
   ['slow', compareInSlowMotion],
+  ['rest', compareAtRest],
+  ['kill', compareKills],
   ['full', () => compareAtFullSpeed(root, other, loadNames)],
   ['memory', () => watchMemory(root, loadNames)],
 ]);
@@ -114,8 +133,76 @@ async function compareCharts(): Promise<void> {
   );
 }
 
+/** Gets there at full speed, which saves most of the time. */
+async function openAtRest(
+  checkout: string,
+  { preset, settled }: (typeof restingRuns)[number],
+): Promise<MeasuredTerminal> {
+  const terminal = openTerminal(root, [mainOf(checkout), preset, '--seed', '1', '--pace', 'full'], {
+    cols: 120,
+    rows: 36,
+  });
+  await terminal.answerTo('', settled);
+  return terminal;
+}
+
+async function compareAtRest(): Promise<void> {
+  for (const run of restingRuns) {
+    const { ours, report } = await measurePairs(async (checkout) => {
+      const terminal = await openAtRest(checkout, run);
+      const pids = familyOf(terminal.pid);
+      const full = await restingPercentOf(pids);
+      await terminal.answerTo(':pace normal\r', 'Pace normal.');
+      const normal = await restingPercentOf(pids);
+      await terminal.close();
+      return { full, normal, processes: pids.length };
+    });
+    print(`${run.preset} at rest, all ${ours[0]?.processes} processes`);
+    report('CPU at the default pace', '% of a core', ({ normal }) => normal, aims.restCpuRatio);
+    report('CPU at full speed', '% of a core', ({ full }) => full, aims.restCpuRatio);
+  }
+}
+
+/** The median second, since each process collects the garbage of its start at some moment of these. */
+async function restingPercentOf(pids: readonly number[]): Promise<number> {
+  const sample = () => ({ cpuMs: pids.reduce((sum, pid) => sum + cpuMsOf(pid), 0), atMs: performance.now() });
+  await sleep(restMs.settling);
+  const percents: number[] = [];
+  while (percents.length < restMs.measured / 1_000) {
+    const before = sample();
+    await sleep(1_000);
+    const after = sample();
+    percents.push((100 * (after.cpuMs - before.cpuMs)) / (after.atMs - before.atMs));
+  }
+  return median(percents);
+}
+
+async function compareKills(): Promise<void> {
+  for (const run of restingRuns) {
+    const { ours, report } = await measurePairs(async (checkout) => {
+      const terminal = await openAtRest(checkout, run);
+      await terminal.answerTo(':pace normal\r', 'Pace normal.');
+      const killsMs: number[] = [];
+      while (killsMs.length < killsPerRun) {
+        await sleep(1_000);
+        killsMs.push(await terminal.killLatencyMs(run.victim));
+        await terminal.answerTo('', /2 of 3 \w+ up/);
+        await terminal.answerTo(`:restart ${run.victim}\r`, /3 of 3 \w+ up/);
+      }
+      await terminal.close();
+      return killsMs;
+    });
+    print(`${run.preset} at the default pace, from a kill to the observed state on its card`);
+    report('median', 'ms', median, null);
+    const worstMs = percentile(ours.flat(), 100);
+    print(`  worst: ${worstMs.toFixed(1)} ms; aim ${aims.killMs} ms: ${verdictOf(worstMs <= aims.killMs)}`);
+  }
+}
+
 async function compare(): Promise<void> {
   await compareInSlowMotion();
+  await compareAtRest();
+  await compareKills();
   await reportFilter();
   await compareAtFullSpeed(root, other, []);
   if (other === null) print('For the ratios, name another built checkout: npm run bench -- dashboard CHECKOUT');

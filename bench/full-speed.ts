@@ -1,12 +1,12 @@
 /** The scenes of `dashboard` in which real processes run at full speed, faster than the screen can follow. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { linkSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { linkSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile, print } from './figures.js';
-import { cpuMsOf, type MeasuredTerminal, openTerminal } from './measured-terminal.js';
+import { cpuMsOf, type MeasuredTerminal, openTerminal, residentMBOf } from './measured-terminal.js';
 import { readLoad } from './recorded-load.js';
 
 type Load = {
@@ -38,12 +38,13 @@ const measuredMs = 15_000;
 const patienceMs = 15_000;
 
 const figureNames = {
-  ageMs: 'age of the newest checked record, worst (ms; aim 1,500)',
-  usualKeyMs: 'from a key to its frame, p50 (ms)',
-  keyMs: 'from a key to its frame, p99 (ms; aim 150)',
-  killMs: 'from a kill to its card (ms; aim 1,000)',
-  quitMs: 'from quitting to the shell (ms; aim 2,000)',
-  cpuUs: 'CPU for each record (µs; aim: ratio 0.6)',
+  ageMs: 'age of the newest checked record, worst (ms; aim: ratio 1)',
+  usualKeyMs: 'from a key to its frame, p50 (ms; aim: ratio 1)',
+  keyMs: 'from a key to its frame, p99 (ms; aim: ratio 1)',
+  killMs: 'from a kill to the observed state on its card (ms; aim 1,000)',
+  quitMs: 'from quitting to the shell (ms; aim: ratio 1)',
+  cpuUs: 'CPU for each record (µs; aim: ratio 0.75 under b)',
+  peakMB: 'resident memory of the dashboard, peak (MB; aim: ratio 1)',
 };
 const answerNames = {
   perSecond: 'answers in a second of running time (aim: ratio 0.8 to 1.2)',
@@ -61,7 +62,9 @@ export async function compareAtFullSpeed(root: string, other: string | null, nam
     if (names.length > 0 && !names.includes(name)) continue;
     const busy = Array.from({ length: load.busyProcesses ?? 0 }, () => spawn(process.execPath, ['-e', 'for (;;);']));
     try {
-      print(`${name}, at full speed${busy.length > 0 ? `, beside ${busy.length} busy processes (aims double)` : ''}`);
+      print(
+        `${name}, at full speed${busy.length > 0 ? `, beside ${busy.length} busy processes (aims in ms double)` : ''}`,
+      );
       const setup = { root, checkout: root, load };
       const ours = await withRecording((path) => measure(setup, path));
       if (load.outstanding !== undefined)
@@ -85,8 +88,7 @@ export async function watchMemory(root: string, names: readonly string[]): Promi
       let peakMB = 0;
       for (let second = 0; second < 60; second++) {
         await sleep(1_000);
-        const residentKB = /VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${terminal.pid}/status`, 'utf8'))?.[1];
-        peakMB = Math.max(peakMB, Number(residentKB) / 1_024);
+        peakMB = Math.max(peakMB, residentMBOf(terminal.pid, 'VmRSS'));
       }
       const firstRow = terminal.screen().split('\n')[0]?.replace(/ +/g, ' ');
       print(`  minute ${minute}: at most ${peakMB.toFixed(0)} MB; ballot ${leaderText()};${firstRow}`);
@@ -152,7 +154,8 @@ async function measure(setup: Setup, path: string): Promise<Figures> {
       figures.keyMs = percentile(keysMs, 99);
       await takeSample();
     }
-    figures.killMs = await terminal.answerTo(`:kill ${victim}\r`, 'killed', patienceMs);
+    figures.killMs = await terminal.killLatencyMs(victim, patienceMs);
+    figures.peakMB = residentMBOf(terminal.pid, 'VmHWM');
     const quitAtMs = performance.now();
     terminal.press('qy');
     const left = await Promise.race([terminal.finalScreen(), sleep(patienceMs, null, { ref: false })]);

@@ -31,7 +31,7 @@ export function openTerminal(root: string, args: readonly string[], size: { cols
     Array.from({ length: size.rows }, (_, y) => emulator.buffer.active.getLine(y)?.translateToString(true)).join('\n');
 
   /** Presses the keys. Returns the milliseconds until the output that puts `text` on the screen has arrived. */
-  const answerTo = (keys: string, text: string, waitMaxMs = 60_000): Promise<number> =>
+  const answerTo = (keys: string, text: string | RegExp, waitMaxMs = 60_000): Promise<number> =>
     new Promise((resolve, reject) => {
       const pressedAtMs = performance.now();
       const timer = setTimeout(() => {
@@ -39,7 +39,7 @@ export function openTerminal(root: string, args: readonly string[], size: { cols
         reject(new Error(`the screen never showed "${text}":\n${screen()}`));
       }, waitMaxMs);
       onDrawn = (arrivedAtMs) => {
-        if (!screen().includes(text)) return;
+        if (!(typeof text === 'string' ? screen().includes(text) : text.test(screen()))) return;
         onDrawn = null;
         clearTimeout(timer);
         resolve(arrivedAtMs - pressedAtMs);
@@ -54,6 +54,16 @@ export function openTerminal(root: string, args: readonly string[], size: { cols
     screen,
     answerTo,
     press: (keys: string): void => child.write(keys),
+    /**
+     * Kills a node, and waits until its card says so: in its frame or behind its name, as a word or a mark. Neither
+     * "killing…" counts, nor a sentence such as "r2 is killed".
+     */
+    killLatencyMs: (label: string, waitMaxMs?: number): Promise<number> =>
+      answerTo(
+        `:kill ${label}\r`,
+        new RegExp(`\\[0 Cluster\\](?:.*\\n│)+.*(?:[╭┏] ${label} [^╮┓\\n]*killed [╮┓]|[ ›]${label} +(?:killed|✕))`),
+        waitMaxMs,
+      ),
     /** Switches between the table and the picture, which changes most of the screen, and ends on the picture. */
     async keyLatenciesMs(count: number, waitMaxMs?: number): Promise<readonly number[]> {
       const latencies: number[] = [];
@@ -88,6 +98,17 @@ export function openTerminal(root: string, args: readonly string[], size: { cols
       return exited;
     },
   };
+}
+
+/** A process and all its descendants. */
+export function familyOf(pid: number): readonly number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+  return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
+}
+
+/** The resident memory of a process: now (VmRSS), or at its peak (VmHWM). */
+export function residentMBOf(pid: number, field: 'VmRSS' | 'VmHWM'): number {
+  return Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024;
 }
 
 /** The processor time of all threads of a process. */
