@@ -33,7 +33,11 @@ async function openLateDashboard(preset = 'run3') {
       close: () => session.close(),
       subscribe(listener) {
         deliver = listener;
-        return session.subscribe((records) => void (late.at(-1)?.push(...records) ?? listener(records)));
+        return session.subscribe((records) => {
+          // The dashboard is the last to subscribe.
+          if (listener === deliver && late.length > 0) late.at(-1)?.push(...records);
+          else listener(records);
+        });
       },
       request(request) {
         requests.push(request);
