@@ -38,9 +38,9 @@ export function createProcessPause(child: Pick<ChildProcess, 'kill' | 'stdio'>):
 let resumesRead = 0;
 
 /**
- * Blocks this process until its parent has resumed it for the `nth` time, and returns that line, which is ASCII. Returns
- * null if that was read before, or if the parent has exited. Resumptions are counted, since one may overtake the request
- * to block, and a request may be lost.
+ * Blocks this process until its parent has resumed it for the `nth` time, and returns that line, which is ASCII.
+ * Returns null if that was read before, or if the parent has exited. Resumptions are counted, since one may overtake
+ * the request to block, and a request may be lost.
  */
 export function blockUntilResumed(nth: number): string | null {
   const byte = Buffer.alloc(1);

@@ -155,7 +155,7 @@ test('a planned fault waits through a hold', async () => {
   expect(time.msAt(kill.atMs)).toBeGreaterThanOrEqual(readyAtMs + 500);
 });
 
-test('a node that has missed holds in its pause goes on with the current clock, and no timer of it is early', async () => {
+test('a paused node that has missed holds goes on with the current clock, and no timer is early', async () => {
   const user = await open('test/cluster/fixtures/times-its-timers.mjs');
   const { session, records } = user;
   const node = nodeId(1);

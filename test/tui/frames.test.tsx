@@ -16,9 +16,15 @@ import { Store } from '../../src/tui/store.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
 import { momentOf, recordsOf } from './picture/runs.js';
 import { factsOf, feedOf, headerRows, headline, stateAt, steppedTo } from './scene.js';
+import { asMerged } from './as-merged.js';
 
 type Frame = { readonly atMs: number; readonly header: string; readonly nodes: string; readonly text: string };
-type Watch = { readonly kind: 'live' | 'simulated'; readonly nodeView: State['nodeView']; readonly fromMs: number };
+/** The records of a 'live' run arrive out of order, as those of nodes that were started by hand. */
+type Watch = {
+  readonly kind: 'live' | 'merged' | 'simulated';
+  readonly nodeView: State['nodeView'];
+  readonly fromMs: number;
+};
 
 const batchMs = 50;
 /** By node. One is later than the shortest reorder window. */
@@ -46,8 +52,13 @@ async function framesOf(records: readonly TraceRecord[], { kind, nodeView, fromM
   };
   const initialState = stateAt(120, 36, { nodeView });
   const store: Store = new Store({ initialState, now: () => Date.now(), runCommand: () => {}, paint });
-  const feed = new RecordFeed(store.onRecordsFolded, (error) => expect.fail(String(error)), feedOptionsByKind[kind]);
-  store.showRun(feed, { kind, mayControl: true, ownsProcesses: true, endReason: null });
+  const sessionKind = kind === 'merged' ? 'live' : kind;
+  const feed = new RecordFeed(
+    store.onRecordsFolded,
+    (error) => expect.fail(String(error)),
+    feedOptionsByKind[sessionKind],
+  );
+  store.showRun(feed, { kind: sessionKind, mayControl: true, ownsProcesses: true, endReason: null });
   const stdout = createFrameSink(initialState, (frame) => {
     canvas.setInkFrame(frame);
     paint();
@@ -57,7 +68,7 @@ async function framesOf(records: readonly TraceRecord[], { kind, nodeView, fromM
     debug: true,
     patchConsole: false,
   });
-  const waiting = kind === 'live' ? inArrivalOrder(records) : [...records];
+  const waiting = kind === 'live' ? inArrivalOrder(records) : [...asMerged(records)];
   while (waiting.length > 0) {
     const dueCount = waiting.findLastIndex((each) => (kind === 'live' ? arrivalMs(each) : each.atMs) <= Date.now()) + 1;
     void feed.addRecords(waiting.splice(0, dueCount));
@@ -84,6 +95,8 @@ function expectSameNodesDown({ header, nodes, text }: Frame): void {
 describe.each([
   ['live', 'picture'],
   ['live', 'table'],
+  ['merged', 'picture'],
+  ['merged', 'table'],
   ['simulated', 'picture'],
 ] as const)('in each frame of a %s run, the header and the %s', (kind, nodeView) => {
   test('agree on the newest decided slot', { tags: 'slow' }, async () => {
@@ -104,7 +117,7 @@ describe.each([
     expect(decided.size).toBeGreaterThan(2);
   });
 
-  test('agree on who is dead, and show a kill at once', { tags: 'slow' }, async () => {
+  test('agree on who is dead, and show a kill as soon as its turn has come', { tags: 'slow' }, async () => {
     const requests = [
       [7_000, { type: 'kill', node: nodeId(1) }],
       [7_100, { type: 'kill', node: nodeId(2) }],
@@ -115,7 +128,8 @@ describe.each([
     for (const frame of frames) expectSameNodesDown(frame);
     const first = frames.find(({ header }) => header.includes('1 of 3 replicas up'));
     expect(first?.header).toContain('no quorum');
-    expect(first?.atMs).toBeLessThanOrEqual(7_175);
+    const windowMs = kind === 'live' ? 2 * Math.max(...latenessMs) : 0;
+    expect(first?.atMs).toBeLessThanOrEqual(7_175 + windowMs);
   });
 });
 

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { requestRejected, type Session, type SessionRequest } from '../../src/schema/session.js';
 import { inputForms } from '../../src/tui/keys/input-keys.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
+import { asMerged } from './as-merged.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 const left = '\u001b[D';
@@ -14,7 +15,7 @@ async function openSlowDashboard(change: Partial<Session> = {}) {
     kind: 'live',
     mayControl: true,
     ended: session.ended,
-    subscribe: (listener) => session.subscribe(listener),
+    subscribe: (listener) => session.subscribe((records) => listener(asMerged(records))),
     close: () => session.close(),
     async request(request) {
       await Promise.resolve();

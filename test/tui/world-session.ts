@@ -9,6 +9,7 @@ import { isPauseRequest, type Session, type SessionAnswer, type SessionRequest }
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { answerRequest } from '../../src/sim/simulated-session.js';
 import { createWorld } from '../../src/sim/world/world.js';
+import { asMerged } from './as-merged.js';
 
 export type WorldSession = Session & {
   /** Lets virtual time pass. */
@@ -45,7 +46,7 @@ export function createWorldSession(preset: Preset, mayControl = true): WorldSess
     mayControl,
     requests,
     subscribe(listener) {
-      listener([...records]);
+      listener(asMerged(records));
       listeners.add(listener);
       return () => listeners.delete(listener);
     },

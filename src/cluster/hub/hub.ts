@@ -26,7 +26,7 @@ import { Inbox, type inboxBounds } from './inbox.js';
 
 export type HelloFrame = Extract<WorkerToHub, { type: 'hello' }>;
 
-export type WorkerReceiver = {
+type WorkerReceiver = {
   addRecords(records: readonly NodeRecord[], lines: readonly string[]): void;
   handleReport(report: WorkerReport): void;
   hasRoom(): boolean;

@@ -81,8 +81,8 @@ export class Journal {
   }
 
   /**
-   * Passes new records to the listener as they enter the merge: unsorted, and those of the supervisor without their final
-   * numbers. This is for what steers the cluster, and cannot wait.
+   * Passes new records to the listener as they enter the merge: unsorted, and those of the supervisor without their
+   * final numbers. This is for what steers the cluster, and cannot wait.
    */
   watchArrivals(listener: (records: readonly TraceRecord[]) => void): void {
     this.#arrivalListeners.push(listener);

@@ -3,7 +3,14 @@
  * worker answers after its records. A cluster in which nothing happens is not called.
  */
 import type { RecordMerge } from '../run/record-merge.js';
-import type { WorkerRecords } from './worker-records.js';
+
+/** See worker-records.ts. */
+type CalledWorker = {
+  readonly watermarkMs: number;
+  readonly owesAnswer: boolean;
+  call(nowMs: number): void;
+  noteSilence(ms: number): void;
+};
 
 /** The least time between two calls. Each call wakes every worker, so a large cluster gets fewer. */
 const intervalMs = { min: 40, perWorker: 2 };
@@ -11,7 +18,7 @@ const intervalMs = { min: 40, perWorker: 2 };
 const roundMaxMs = 150;
 
 export class RollCall {
-  readonly workers = new Set<WorkerRecords>();
+  readonly workers = new Set<CalledWorker>();
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | null = null;
 

@@ -11,7 +11,7 @@ import type { PaceName } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { SessionRequest } from '../../schema/session.js';
-import { isHoldRecord, type TraceRecord } from '../../schema/trace.js';
+import type { TraceRecord } from '../../schema/trace.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeOf, nodesOf, type RunFacts } from './facts.js';
 import { networkFaultSettings } from './faults-in-force.js';
@@ -166,7 +166,7 @@ function isRecordOf({ request, node }: PendingRequest, record: TraceRecord): boo
     case 'decree':
       return request.type === 'next-decree';
     case 'pause':
-      if (isHoldRecord(record) || record.change === 'stepped') return false;
+      if (record.change === 'stepped') return false;
       return request.type === (record.change === 'paused' ? 'pause-cluster' : 'resume-cluster');
     case 'step':
       return request.type === 'load' && record.node === node && record.input.type === 'load';
