@@ -45,6 +45,14 @@ async function createCluster() {
   return { pause, runtimeSettings, workerPause, states, reconnect, clock, journal, scheduler };
 }
 
+test('after a hold, the clock goes on from the latest time that a node has read', async () => {
+  const { runtimeSettings } = await createCluster();
+  runtimeSettings.changeRunningClock('paused', { isHold: true });
+  for (const readMs of [7, 3]) runtimeSettings.noteClockRead(readMs);
+  runtimeSettings.changeRunningClock('resumed', { isHold: true });
+  expect(runtimeSettings.runningMs()).toBe(7);
+});
+
 test('a worker keeps the newest clock, whatever older ones have waited for it', async () => {
   const { workerPause, clock, scheduler } = await createCluster();
   clock.nowMs = () => 5_000;

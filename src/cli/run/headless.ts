@@ -130,7 +130,9 @@ async function judgeCluster(
   const start = await Promise.race([cluster.ready, interruption.firstSignal]);
   if (hasClusterStarted(start)) {
     readyAtMs = cluster.runningMs();
-    const cancelLimit = afterRunningFor(() => elapsedMs() * timeScale, withinMs * timeScale + 1, settle);
+    // An outcome that came in time may still wait for its turn, as behind a node that hangs.
+    const onLimit = (): void => (cluster.isBehind() ? settle() : void cluster.whenComplete().then(settle));
+    const cancelLimit = afterRunningFor(() => elapsedMs() * timeScale, withinMs * timeScale + 1, onLimit);
     await Promise.race([over, cluster.ended, interruption.firstSignal]);
     cancelLimit();
   }

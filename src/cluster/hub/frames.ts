@@ -37,7 +37,7 @@ const helloFrameSchema = v.object({
 });
 
 const workerReportSchema = v.variant('type', [
-  v.object({ type: v.literal('present'), atMs: v.number() }),
+  v.object({ type: v.literal('present'), atMs: v.number(), readMs: v.number() }),
   v.object({ type: v.literal('blocked'), nth: nonNegativeInteger }),
   v.object({
     type: v.literal('settled'),

@@ -30,6 +30,7 @@ export class RuntimeSettings {
   watchedTypes: readonly RuleMessageType[] = [];
   /** It follows the running time. */
   scaledClock: ScaledClock;
+  #readUntilMs = 0;
   #soleValue: SoleValue | null = null;
 
   constructor(
@@ -62,9 +63,17 @@ export class RuntimeSettings {
     return this.runningClock.isPaused && this.runningClock.isHold !== true;
   }
 
+  /**
+   * A worker that hears late of a hold or a pause reads a time beyond it. The clock goes on from there, or else the
+   * other nodes would get its messages from their future.
+   */
+  noteClockRead(runningMs: number): void {
+    this.#readUntilMs = Math.max(this.#readUntilMs, runningMs);
+  }
+
   changeRunningClock(change: PauseRecord['change'], { toMs, cause, beforeRecord, ...hold }: ClockChange = {}): void {
     const sinceMs = this.journal.nowMs();
-    const runningMs = toMs ?? runningMsAt(this.runningClock, sinceMs);
+    const runningMs = Math.max(toMs ?? runningMsAt(this.runningClock, sinceMs), this.#readUntilMs);
     this.runningClock = { isPaused: change !== 'resumed', sinceMs, runningMs, ...hold };
     beforeRecord?.();
     const kind = hold.isHold ? 'hold' : 'pause';

@@ -267,6 +267,7 @@ export class Supervisor {
         }),
       onWarning: (sentence) => this.#warnings.add(label, sentence),
       onArrival: (records) => journal.announce(records),
+      onClockRead: (runningMs) => this.options.runtimeSettings.noteClockRead(runningMs),
       onPauseReport: (report) => this.options.onPauseReport(options.node, report),
     });
     workerSlot.incarnation = incarnation;

@@ -29,6 +29,7 @@ type WorkerSurroundings = WorkerRecordsOptions & {
   readonly guard: Pick<OrphanGuard, 'addProcess' | 'removeProcess'>;
   onWarning(sentence: string): void;
   onArrival(records: readonly NodeRecord[]): void;
+  onClockRead(runningMs: number): void;
   onPauseReport(report: PauseReport): void;
 };
 
@@ -201,8 +202,10 @@ export class WorkerProcess {
   }
 
   #handleReport(report: WorkerReport): void {
-    if (report.type === 'present') this.records.handleAnswer(report.atMs);
-    else if (report.type !== 'blocked') this.surroundings.onPauseReport(report);
+    if (report.type === 'present') {
+      this.surroundings.onClockRead(report.readMs);
+      this.records.handleAnswer(report.atMs);
+    } else if (report.type !== 'blocked') this.surroundings.onPauseReport(report);
     else if (report.nth === this.#pause.nth()) {
       this.records.excuse();
       this.enforcePause();

@@ -21,6 +21,8 @@ export class WorkerRecords {
   #link: WorkerLink | null = null;
   #calledAtMs = 0;
   #silenceMs = 0;
+  /** Read a round ago. What a worker that has just woken up has sent since may still be in its socket. */
+  #earlierDueCount = 0;
   #nextSequence = 0;
   #missesRecords = false;
 
@@ -57,8 +59,8 @@ export class WorkerRecords {
   }
 
   /** The merge goes on without this worker, which has sent all that it will for now. */
-  excuse(): void {
-    if (this.options.dueCount() > this.#nextSequence) this.#noteMissing();
+  excuse(dueCount = this.options.dueCount()): void {
+    if (dueCount > this.#nextSequence) this.#noteMissing();
     this.#source.isAwaited = false;
     this.options.rollCall.merge.advance();
   }
@@ -89,7 +91,8 @@ export class WorkerRecords {
   noteSilence(ms: number): void {
     if (this.#link?.hasWaitingFrames() === true) return;
     this.#silenceMs += ms;
-    if (this.#silenceMs >= silenceMaxMs) this.excuse();
+    if (this.#silenceMs >= silenceMaxMs) this.excuse(this.#earlierDueCount);
+    this.#earlierDueCount = this.options.dueCount();
   }
 
   /** Call it when the process has exited. What it has sent still comes before all that is newer. */

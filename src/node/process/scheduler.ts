@@ -60,6 +60,8 @@ export type Scheduler = {
    * timer is early by it.
    */
   readClock(): number;
+  /** The latest result of `readClock`, or 0. */
+  readonly lastReadMs: number;
   /** When the next wait ends, in running time; null if there is none. */
   nextAtMs(): number | null;
   /** Returns the delayed messages, the earliest first. */
@@ -248,6 +250,9 @@ export function createScheduler(options: {
       for (const wait of waits.all()) wait.isUnsettled = false;
     },
     runningMs,
+    get lastReadMs() {
+      return Math.max(0, lastReadMs);
+    },
     readClock() {
       lastReadMs = Math.max(lastReadMs, runningMs());
       return lastReadMs;

@@ -93,6 +93,7 @@ export class Sender extends EventEmitter implements Owner {
 
   #handleFrame(frame: HubToWorker): void {
     if (frame.type === 'peers') this.hasBegun = true;
+    if (frame.type === 'roll-call') this.#link?.tell({ type: 'present', atMs: frame.atMs, readMs: 0 });
     if (frame.type === 'stop') void this.#link?.close().then(() => this.#exit(null));
     if (frame.type !== 'block') return;
     if (this.#link?.flush() === false) setTimeout(() => this.#handleFrame(frame), 5);

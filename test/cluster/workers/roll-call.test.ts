@@ -9,14 +9,14 @@ beforeEach(() => void vi.useFakeTimers({ now: 1 }));
 afterEach(() => void vi.useRealTimers());
 
 /** One worker makes records. The other is silent, and answers only when the test does it. */
-function start({ dueCount = 0, hasWaitingFrames = false } = {}) {
+function start({ dueCount = (): number => 0, hasWaitingFrames = false } = {}) {
   const passed: string[] = [];
   const passOn = (_records: unknown, lines: readonly string[]) => passed.push(...lines);
   const rollCall = new RollCall(
     new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn }),
     Date.now,
   );
-  const options = { rollCall, dueCount: () => dueCount, onMissing: () => passed.push('missing') };
+  const options = { rollCall, dueCount, onMissing: () => passed.push('missing') };
   const send = vi.fn();
   const busy = new WorkerRecords(options, () => {});
   const silent = new WorkerRecords(options, send);
@@ -50,7 +50,8 @@ test('a worker that hangs is waited for once, and again after it has answered', 
 
 test.each([
   ['whose frames wait in the inbox is not left behind', { hasWaitingFrames: true }, []],
-  ['that hangs with overdue records leaves a note before all that is newer', { dueCount: 1 }, ['missing', 'a']],
+  ['that hangs with overdue records leaves a note before all that is newer', { dueCount: () => 1 }, ['missing', 'a']],
+  ['that wakes up just as it is left behind misses nothing', { dueCount: () => +(Date.now() > silenceMaxMs) }, ['a']],
 ])('a worker %s', (_name, worker, expected) => {
   const { passed, report } = start(worker);
   report('a');
