@@ -1,7 +1,6 @@
 /** The commands that save or copy what the dashboard shows. */
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { clipboardText } from '../clipboard.js';
-import { chartsMomentOf } from '../panes/chart-pane.js';
 import { diagramPartOf, finishFile, readFirstRecords, recordsToSave, saveEventLog } from '../run-saver.js';
 import { longRunEventsMin } from '../state/facts.js';
 import { areChartsShown, type Notice, type SaveRequest } from '../state/state.js';
@@ -32,7 +31,7 @@ export async function saveRun(context: CommandContext, asked: SaveRequest): Prom
     userRequests,
     runningTime: timeline.timeMarks.runningTime,
     diagramPart,
-    charts: { series: store.facts.traffic.series, atMs: chartsMomentOf(store.facts) },
+    charts: { series: store.facts.traffic.series, atMs: store.facts.elapsedMs },
   });
   unreportedSaves.set(save, false);
   save.catch(() => unreportedSaves.delete(save)); // The caller reports the error.

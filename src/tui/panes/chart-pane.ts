@@ -22,10 +22,6 @@ const plotsRowsMin = 8;
 const tableHeadRows = 2;
 const youngRunMs = 10_000;
 
-/** The time up to which the charts reach. Their series is sorted by time, so in a live run it trails a little. */
-export const chartsMomentOf = ({ traffic, cluster, elapsedMs }: RunFacts): number =>
-  traffic.series.tracedAtMs < cluster.lastRecordAtMs ? traffic.series.tracedAtMs : elapsedMs;
-
 /** `width` and `rows` include the frame. */
 export function paintCharts(facts: RunFacts, width: number, rows: number, isFocused: boolean): readonly string[] {
   const { series } = facts.traffic;
@@ -35,7 +31,7 @@ export function paintCharts(facts: RunFacts, width: number, rows: number, isFocu
   const axisX = series.requests.singleRequests === null ? plotX : Math.min(48, Math.floor(inner * 0.4));
   const spanMinMs = facts.kind === 'recorded' ? 0 : youngRunMs;
   const columns = Math.max(1, inner - axisX - 1);
-  const charts = chartsOf(series, { atMs: chartsMomentOf(facts), columns, periodsMax: room, spanMinMs });
+  const charts = chartsOf(series, { atMs: facts.elapsedMs, columns, periodsMax: room, spanMinMs });
   const bottom = bottomEdge(frame, charts === null ? '' : captionOf(charts, wayToFullSpeed(facts)));
   const sides = (grid: Grid): readonly string[] => closeFrame(frame, grid.rows()).slice(0, -1);
   if (charts === null || charts.requests !== null) {

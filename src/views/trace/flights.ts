@@ -1,7 +1,4 @@
-/**
- * The messages that are on their way. Unlike the list of messages, this view takes records as they arrive, in any order
- * between nodes, so that a message reaches a card at the moment at which the card changes.
- */
+/** The messages that are on their way. A late record may put a receipt before its send. */
 import type { Pace } from '../../faults/pace.js';
 import { arePartitioned } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';

@@ -37,10 +37,8 @@ export const chartKinds = [
   ...['table: rows', 'table: from', ...headings.map((heading) => `table: ${heading}`)],
 ];
 
-export function chartFigures(pane: readonly string[], { sorted, arrived, atMs }: Frame): readonly Figure[] {
-  const newestMs = (records: Frame['sorted']): number => records.reduce((max, each) => Math.max(max, each.atMs), 0);
-  // The charts end at their own newest record while newer ones wait to be sorted.
-  const endMs = clockMs(sorted, newestMs(sorted) < newestMs(arrived) ? newestMs(sorted) : atMs);
+export function chartFigures(pane: readonly string[], { sorted, atMs }: Frame): readonly Figure[] {
+  const endMs = clockMs(sorted, atMs);
   const truth = { ...recount(sorted), endMs };
   const [form = ''] = /(?<=│ )request +wait|from each change to the next/.exec(pane.join('\n')) ?? [];
   const hasBars = form.startsWith('request');

@@ -119,9 +119,9 @@ export const figureKinds = [...[firstRow, secondRow, rates, cards].flatMap(Objec
 const roomyRowsMin = 48;
 
 export function figuresOf(frame: Frame): readonly Figure[] {
-  const { arrived, atMs } = frame;
-  const eventMs = clockMs(arrived, arrived.at(-1)?.atMs ?? 0);
-  const truth = { ...recount(arrived), nowMs: clockMs(arrived, atMs), eventMs };
+  const { sorted, atMs } = frame;
+  const eventMs = clockMs(sorted, sorted.at(-1)?.atMs ?? 0);
+  const truth = { ...recount(sorted), nowMs: clockMs(sorted, atMs), eventMs };
   const [first = '', second = '', ...below] = frame.rows;
   const upperPane = below.slice(0, below.findIndex((row) => row.startsWith('╰')) + 1);
   // On a wide screen, a list of the nodes stands beside the charts.

@@ -7,9 +7,7 @@ export type Frame = {
   readonly showsCharts: boolean;
   /** The chip that begins the second row. */
   readonly badge: { readonly text: string; readonly colour: 'green' | 'amber' | 'other' };
-  /** What the first two rows, the cards, the table and the rates have received. */
-  readonly arrived: readonly TraceRecord[];
-  /** What has passed the reorder buffer, and so has reached the log and the charts. */
+  /** The records that the whole screen has taken. */
   readonly sorted: readonly TraceRecord[];
   /** The frame's moment, as a timestamp of the trace. */
   readonly atMs: number;

@@ -12,7 +12,6 @@ import { readRecording } from '../../../src/recording/read.js';
 import { recordedSession } from '../../../src/recording/session.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { Session } from '../../../src/schema/session.js';
-import type { TraceRecord } from '../../../src/schema/trace.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { createSimulatedSession, type WallClock } from '../../../src/sim/simulated-session.js';
 import { ScreenCanvas, updatePanes } from '../../../src/tui/panes/live-panes.js';
@@ -55,8 +54,6 @@ export async function visit(seed: number, look: Look): Promise<void> {
   const clock = createHandClock();
   const opening = { target, seed, isLive, clock, random };
   const { session, preset } = await (target === hostedRecording ? openRecording(opening) : openSimulation(opening));
-  const arrived: TraceRecord[] = [];
-  session.subscribe((batch) => void arrived.push(...batch));
   const start = async () => ({ ok: true, session, onViolation: () => {} }) as const;
   const dashboard = await openDashboardOn(target, async () => ({ ok: true, start }), clock);
   const { store } = dashboard;
@@ -78,7 +75,7 @@ export async function visit(seed: number, look: Look): Promise<void> {
         vi.advanceTimersByTime(Math.min(left, 250));
       }
     },
-    look: () => look(frameOf(store, arrived), deeds),
+    look: () => look(frameOf(store), deeds),
   };
   for (let count = 0; count < actionCount; count++) {
     await pick(random, session.mayControl ? actions : viewerActions)(user);
@@ -211,16 +208,15 @@ const actions: readonly Action[] = [
 ];
 const viewerActions: readonly Action[] = [lookBack, changeView];
 
-function frameOf(store: Store, received: readonly TraceRecord[]): Frame {
+function frameOf(store: Store): Frame {
   store.refreshScreen();
   const { state, facts } = store;
   const length = state.atEvent ?? facts.events.total;
   const sorted = Array.from({ length }, (_, index) => facts.events.recordAt(index + 1) ?? []).flat();
-  const arrived = state.atEvent === null ? received : sorted;
   const painted = inColour(() => paint(store));
   const rows = painted.map(stripVTControlCharacters);
   const showsCharts = areChartsShown(state);
-  return { rows, showsCharts, badge: badgeIn(painted[1] ?? ''), arrived, sorted, atMs: facts.elapsedMs };
+  return { rows, showsCharts, badge: badgeIn(painted[1] ?? ''), sorted, atMs: facts.elapsedMs };
 }
 
 function badgeIn(row: string): Frame['badge'] {
