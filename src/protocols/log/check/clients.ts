@@ -623,7 +623,7 @@ export class ReadsOfKilledReplicas {
       return 'settled';
     }
     // A read that was resent for long may be older than all kept states, and still have seen one of them.
-    if (wasReadable === null && !hasWaited && this.#fitsKeptState(asked, answer)) return 'settled';
+    if (wasReadable === null && !hasWaited && this.#place(asked, answer, from)) return 'settled';
     // No state replayed so far explains the answer to this read, but a later state might. We can stop waiting once we
     // have replayed an operation that began after the read ended. The read cannot have seen any state after that
     // operation.
@@ -646,17 +646,15 @@ export class ReadsOfKilledReplicas {
     return 'settled';
   }
 
-  #fitsKeptState({ operation }: ClientOperation, { result }: ReceivedAnswer): boolean {
-    const { replay, violations } = this;
-    return violations.unknownCount === 0 && replay.couldReadReturn(replay.oldestStateSlot, operation, result) === true;
-  }
-
-  /** Later operations must not come before the first state that explains the answer. */
-  #place(asked: ClientOperation, answer: ReceivedAnswer, from: number): void {
+  /** Later operations must not come before the first state that explains the answer. Returns whether one was found. */
+  #place(asked: ClientOperation, answer: ReceivedAnswer, from: number): boolean {
     // A trace with gaps may have very many such reads, and cannot pass anyway.
-    if (this.violations.unknownCount > 0) return;
-    const slot = this.replay.firstSlotThatReturns(from, asked.operation, answer.result);
-    if (slot !== null)
-      this.realTime.addOperation(createOrderedOperation(slot * 2, asked, answer), { isLowerBound: true });
+    if (this.violations.unknownCount > 0) return false;
+    const { oldestStateSlot } = this.replay;
+    const slot = this.replay.firstSlotThatReturns(Math.max(from, oldestStateSlot), asked.operation, answer.result);
+    if (slot === null) return false;
+    const placed = createOrderedOperation(slot * 2, asked, answer);
+    this.realTime.addOperation(placed, from < oldestStateSlot ? 'tentative' : 'lower-bound');
+    return true;
   }
 }

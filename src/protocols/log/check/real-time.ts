@@ -29,12 +29,15 @@ export class RealTimeOrder {
     private readonly openOperations: () => readonly OpenOperation[] = () => [],
   ) {}
 
-  /** If the position `isLowerBound`, the operation is compared only with those that began after it had ended. */
-  addOperation(placed: OrderedOperation, { isLowerBound = false } = {}): void {
+  /**
+   * Unless its position is exact, the operation is compared only with those that began after it had ended. A position
+   * is tentative if a forgotten, earlier one may fit too. A contradiction then makes the verdict unknown.
+   */
+  addOperation(placed: OrderedOperation, position: 'exact' | 'lower-bound' | 'tentative' = 'exact'): void {
     const { client, callOrigin, answerOrigin } = placed;
     // Whether the client itself recorded the call. If the client's record is lost, `callOrigin` comes from the node
     // that received the request.
-    const isTold = callOrigin.node === client && !isLowerBound;
+    const isTold = callOrigin.node === client && position === 'exact';
     const own = getOrAdd(
       this.#byClient,
       client,
@@ -43,20 +46,25 @@ export class RealTimeOrder {
     );
     // Without the client's record, the call may have begun at any earlier time.
     const from = isTold ? momentAfterStep(callOrigin) : Number.NEGATIVE_INFINITY;
-    own.addOperation(from, momentOfStep(answerOrigin), placed, (earlier, later) => this.#charge(earlier, later));
     const clock = this.clocks.clockOf(client, answerOrigin.incarnation);
     const ofClock = getOrAdd(this.#byClock, clock.name, () => new OperationTimeline(this.openOperations));
     if (this.#byClock.size > 1) this.#addUnknownReason(incomparableClocksText);
-    ofClock.addOperation(isTold ? callOrigin.atMs : from, answerOrigin.atMs, placed, (earlier, later) => {
-      // Two operations of the same client were already compared above, in that client's own timeline.
-      if (earlier.client === later.client) return;
-      if (clock.isMonotonic) this.#charge(earlier, later);
-      else
-        this.#addUnknownReason(
-          'a possible violation depends on the system clock, which may have been adjusted during the run. ' +
-            `By that clock, ${this.#wrongOrderText(earlier, later)}`,
-        );
-    });
+    if (position === 'tentative') {
+      own.addTentativeOperation(momentOfStep(answerOrigin), placed);
+      ofClock.addTentativeOperation(answerOrigin.atMs, placed);
+    } else {
+      own.addOperation(from, momentOfStep(answerOrigin), placed, (earlier, later) => this.#charge(earlier, later));
+      ofClock.addOperation(isTold ? callOrigin.atMs : from, answerOrigin.atMs, placed, (earlier, later) => {
+        // Two operations of the same client were already compared above, in that client's own timeline.
+        if (earlier.client === later.client) return;
+        if (clock.isMonotonic) this.#charge(earlier, later);
+        else
+          this.#addUnknownReason(
+            'a possible violation depends on the system clock, which may have been adjusted during the run. ' +
+              `By that clock, ${this.#wrongOrderText(earlier, later)}`,
+          );
+      });
+    }
     if (own.hasMissedComparison || ofClock.hasMissedComparison) this.#addUnknownReason(forgottenOperationsText);
   }
 
@@ -110,7 +118,7 @@ const incomparableClocksText =
   'the clients use different clocks, so the checker cannot tell which of their operations came first';
 
 const forgottenOperationsText =
-  'an operation was reported so late that the checker had forgotten the operations to compare it with';
+  'an operation was answered or reported so late that the checker had forgotten what to compare it with';
 
 /**
  * Returns the logical time of a client's call. In one step, a client may receive an answer and then make its next call.
@@ -147,9 +155,10 @@ export type OrderedOperation = {
 const recentPositionsMin = 2_048;
 
 export class OperationTimeline {
-  /** Whether some operation may contradict a forgotten one. */
+  /** Whether some operation may contradict a forgotten or tentative one. */
   hasMissedComparison = false;
   readonly #positionsByEnd: PrefixMaxima<OrderedOperation>;
+  readonly #tentativePositionsByEnd: PrefixMaxima<OrderedOperation>;
   readonly #beginningsByPosition: PrefixMaxima<OrderedOperation>;
   #latestBeginning = Number.NEGATIVE_INFINITY;
 
@@ -157,9 +166,9 @@ export class OperationTimeline {
     openOperations: () => readonly OpenOperation[] = () => [],
     momentOfCall = ({ atMs }: EvidenceRecord): number => atMs,
   ) {
-    this.#positionsByEnd = new PrefixMaxima(recentPositionsMin, () =>
-      openOperations().map(({ callOrigin }) => momentOfCall(callOrigin)),
-    );
+    const openCalls = () => openOperations().map(({ callOrigin }) => momentOfCall(callOrigin));
+    this.#positionsByEnd = new PrefixMaxima(recentPositionsMin, openCalls);
+    this.#tentativePositionsByEnd = new PrefixMaxima(recentPositionsMin, openCalls);
     this.#beginningsByPosition = new PrefixMaxima(recentPositionsMin, () =>
       openOperations().flatMap(({ logPositions }) => logPositions),
     );
@@ -178,11 +187,18 @@ export class OperationTimeline {
     const { logPosition } = operation;
     const earlier = this.#contradiction(this.#positionsByEnd, from, logPosition);
     if (earlier !== null) charge(earlier, operation);
+    if (this.#contradiction(this.#tentativePositionsByEnd, from, logPosition) !== null) this.hasMissedComparison = true;
     const later = this.hasOperationAfter(to) ? this.#contradiction(this.#beginningsByPosition, logPosition, to) : null;
     if (later !== null) charge(operation, later);
     this.#positionsByEnd.add(to, logPosition, operation);
     this.#beginningsByPosition.add(logPosition, from, operation);
     this.#latestBeginning = Math.max(this.#latestBeginning, from);
+  }
+
+  addTentativeOperation(to: number, operation: OrderedOperation): void {
+    const { logPosition } = operation;
+    if (this.#contradiction(this.#beginningsByPosition, logPosition, to) !== null) this.hasMissedComparison = true;
+    this.#tentativePositionsByEnd.add(to, logPosition, operation);
   }
 
   /** Returns the operation with the highest log position among those that had ended before this time. */

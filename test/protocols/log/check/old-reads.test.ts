@@ -120,3 +120,46 @@ test.each([
   clients.recordAnswer(reader, 2, `${seen}`, now(reader));
   expect(finish()).toBe(state);
 });
+
+test.each([
+  { slots: 100, result: '90', state: 'violated' },
+  { slots: 600, result: '590', state: 'unknown' },
+  { slots: 600, result: '609', state: 'unknown' },
+])('a killed replica answers $result before it is written, reported $slots slots late: $state', (row) => {
+  const { clients, now, write, finish, loseReplies } = startLog();
+  loseReplies();
+  write(10);
+  clients.recordCall(reader, reader, 1, 'get a', now(reader));
+  const answered = now(reader);
+  write(row.slots);
+  clients.recordAnswer(reader, 1, row.result, answered);
+  expect(finish()).toBe(row.state);
+});
+
+test.each([
+  { seen: 610, state: 'holds' },
+  { seen: 609, state: 'unknown' },
+])('a read of slot $seen, after a killed replica has shown slot 610 to an old read: $state', ({ seen, state }) => {
+  const { clients, now, write, finish, loseReplies } = startLog();
+  loseReplies();
+  write(10);
+  clients.recordCall(reader, reader, 1, 'get a', now(reader));
+  write(600);
+  write(2, { isAnswered: false });
+  clients.recordAnswer(reader, 1, '610', now(reader));
+  clients.recordCall(reader, reader, 2, 'get a', now(reader));
+  clients.recordServedRead(reader, 2, seen + 1, now(r0));
+  clients.recordAnswer(reader, 2, `${seen}`, now(reader));
+  expect(finish()).toBe(state);
+});
+
+test('the only read of an idle client, answered by a killed replica and reported late, holds', () => {
+  const { clients, now, write, finish, loseReplies } = startLog();
+  loseReplies();
+  write(600);
+  clients.recordCall(reader, reader, 1, 'get a', now(reader));
+  const answered = now(reader);
+  write(200);
+  clients.recordAnswer(reader, 1, '599', answered);
+  expect(finish()).toBe('holds');
+});
