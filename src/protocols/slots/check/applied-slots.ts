@@ -15,7 +15,8 @@ import {
   determinismHint,
   forgottenSlotText,
 } from '../../../checker/verdict/violations.js';
-import { type SlotHistory, type SlotLedger, valueTextOf } from './slots.js';
+import { retiredChunksMax, type SlotHistory, type SlotLedger, slotsPerChunk, valueTextOf } from './slots.js';
+import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import type { ValueWithEvidence } from '../../../checker/verdict/remembered-values.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 
@@ -42,13 +43,15 @@ export type RecomputeDigest = (snapshotText: string) => number;
 
 /** Number of recent snapshots that we keep, to compare them with other replicas' snapshots of the same slot. */
 const reportedStatesMax = 16;
-/** Of so many older snapshots, we keep the digest. */
+/** Of so many older snapshots, we keep the digest and its origin. */
 const oldStatesMax = 10_000;
 
 export class AppliedSlots {
   readonly #byNode = new Map<NodeId, ReplicaPosition>();
   readonly #states = new Map<Slot, ValueWithEvidence<ReportedState>>();
   readonly #oldStates = new Map<Slot, ValueWithEvidence<ReportedState>>();
+  /** The digests of still older snapshots, in chunks by slot. They reach at least as far back as the retired slots. */
+  readonly #oldestDigests = new Map<number, Uint32Array>();
   #highestForgottenState = -1;
   highestAppliedSlot = -1;
   appliedSlotCount = 0;
@@ -170,6 +173,7 @@ export class AppliedSlots {
     const states = this.#oldStates.has(slot) ? this.#oldStates : this.#states;
     const known = states.get(slot);
     if (known === undefined) {
+      if (this.#oldestDigests.get(chunkOf(slot))?.[slot % slotsPerChunk] === digest) return;
       if (slot <= this.#highestForgottenState) this.violations.addSkippedCheck(oldSnapshotText(slot));
       this.#states.set(slot, told);
       this.#retireStates();
@@ -206,9 +210,12 @@ export class AppliedSlots {
       const state = { digest: value.digest, text: null, isTextDropped: value.text !== null };
       this.#oldStates.set(slot, { value: state, origin: compactEvidence(origin) });
     }
-    for (const slot of this.#oldStates.keys()) {
+    for (const [slot, { value }] of this.#oldStates) {
       if (this.#oldStates.size <= oldStatesMax) break;
       this.#oldStates.delete(slot);
+      const digests = getOrAdd(this.#oldestDigests, chunkOf(slot), () => new Uint32Array(slotsPerChunk));
+      digests[slot % slotsPerChunk] = value.digest;
+      keepNewest(this.#oldestDigests, retiredChunksMax);
       this.#highestForgottenState = Math.max(this.#highestForgottenState, slot);
     }
   }
@@ -326,6 +333,8 @@ export class AppliedSlots {
     );
   }
 }
+
+const chunkOf = (slot: number): number => Math.floor(slot / slotsPerChunk);
 
 const oldSnapshotText = (slot: number): string =>
   `a snapshot of the slots below ${slot} is so old that the checker has forgotten what it must contain`;

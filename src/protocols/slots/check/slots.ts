@@ -4,7 +4,7 @@
  * replica. The oldest slots are forgotten, to bound memory.
  */
 import { type Ballot, type NodeId, type Slot, compareBallots } from '../../../paxos/ballot.js';
-import { digestOfText, emptyHistoryHash } from '../../../paxos/encoding/digest.js';
+import { digestOfText, emptyHistoryHash, extendHistoryHash } from '../../../paxos/encoding/digest.js';
 import {
   type EvidenceRecord,
   type Violations,
@@ -63,9 +63,9 @@ const liveSlotsMax = 4_096;
 const unchosenSlotsMax = 64 * liveSlotsMax;
 /** Of slots that the checker has executed, so many characters are kept. A violation names older values by checksum. */
 export const executedTextLengthMax = 4_000_000;
-const slotsPerChunk = 1_024;
+export const slotsPerChunk = 1_024;
 /** Maximum number of chunks that store the hashes of old slots. They hold about a million slots, in 10 MB. */
-const retiredChunksMax = 1_024;
+export const retiredChunksMax = 1_024;
 
 type RetiredSlots = {
   readonly digests: Uint32Array;
@@ -154,14 +154,22 @@ export class SlotLedger {
     const floor = highestApplied - liveSlotsMax;
     // For speed, histories are dropped in batches of at least 1,024. Most calls return here.
     if (floor < this.#floor + 1_024) return;
-    for (const [slot, { firstAppliedBy, historyHash, chosen }] of this.#whole) {
+    const old = [...this.#whole.values()].filter(({ slot, firstAppliedBy, chosen }) => {
       const isUnsettled = firstAppliedBy !== null && chosen === null;
-      if (slot >= (isUnsettled ? floor - unchosenSlotsMax : floor)) continue;
-      this.#whole.delete(slot);
-      if (firstAppliedBy !== null && historyHash !== null)
-        this.#keep(slot, { digest: firstAppliedBy.digest, historyHash, chosenIn: chosen?.ballot ?? null });
-    }
+      return slot < (isUnsettled ? floor - unchosenSlotsMax : floor);
+    });
+    for (const history of old.sort((one, other) => one.slot - other.slot)) this.#retire(history);
     this.#floor = floor;
+  }
+
+  /** A chosen slot may have no report of being applied: one replica was killed, and the others got its snapshot. */
+  #retire({ slot, firstAppliedBy, historyHash, chosen }: SlotHistory): void {
+    this.#whole.delete(slot);
+    const digest = (firstAppliedBy ?? chosen)?.digest;
+    if (digest === undefined) return;
+    const below = this.historyHashBelow(slot);
+    const hash = historyHash ?? (below === null ? null : extendHistoryHash(below, digest));
+    if (hash !== null) this.#keep(slot, { digest, historyHash: hash, chosenIn: chosen?.ballot ?? null });
   }
 
   #keep(slot: number, { digest, historyHash, chosenIn }: RetiredSlot): void {

@@ -11,15 +11,24 @@ import { verdictOf } from '../../../checker/verdict-of.js';
 import { command, diskOf, founded, log, LogScript, r0, r1, r2, slot } from './log-script.js';
 
 const origin = { node: r0, incarnation: 1, sequence: 0, atMs: 0 };
+const tea = digestOfText('tea');
 
-/** Slot 0 has retired with "tea", chosen in ballot 2.0. Of slot 1, nothing is left. */
-function longLog(): LogProperties {
+function emptyLog(): LogProperties {
   const violations = new Violations(small);
   const properties = new LogProperties({ violations, clocks: new Clocks(), logSettings: log, isBroadcast: false });
   properties.recordConfiguration(r0, founded, origin);
-  const tea = digestOfText('tea');
+  return properties;
+}
+
+function chooseTea(properties: LogProperties, at: number): void {
   for (const node of [r0, r1])
-    properties.recordVote(properties.acceptors.acceptorOf(node, diskOf(node)), b('2.0'), slot(0), tea, 'tea', origin);
+    properties.recordVote(properties.acceptors.acceptorOf(node, diskOf(node)), b('2.0'), slot(at), tea, 'tea', origin);
+}
+
+/** Slot 0 has retired with "tea", chosen in ballot 2.0. Of slot 1, nothing is left. */
+function longLog(): LogProperties {
+  const properties = emptyLog();
+  chooseTea(properties, 0);
   properties.recordAppliedSlot(r0, slot(0), tea, extendHistoryHash(emptyHistoryHash, tea), origin, true);
   properties.slots.retireSlots(10_000);
   return properties;
@@ -78,6 +87,7 @@ test("an acceptor's outdated vote is kept behind many newer ones", { tags: 'slow
 test.each([
   { count: 100, digest: 1, finding: 'holds' },
   { count: 100, digest: 2, finding: 'snapshot-keeps-slots' },
+  { count: 10_100, digest: 1, finding: 'holds' },
   { count: 10_100, digest: 2, finding: 'unknown' },
 ])('the first of $count snapshots comes back with digest $digest: $finding', ({ count, digest, finding }) => {
   const properties = longLog();
@@ -117,5 +127,21 @@ test.each([
   properties.recordReport(r1, { ...origin, node: r1, atMs: 60_000 });
   properties.recordCountedPromises(r0, b(ballot), [r1], origin);
   properties.reviewPendingEvidence(true);
+  expect(findingOf(properties)).toBe(finding);
+});
+
+test.each([
+  { value: 'tea', finding: 'holds' },
+  { value: 'milk', finding: 'agreement' },
+])('$value is applied in old slots that were chosen, but never reported as applied: $finding', ({ value, finding }) => {
+  const properties = emptyLog();
+  for (const at of [1, 0]) chooseTea(properties, at);
+  properties.slots.retireSlots(10_000);
+  const digest = digestOfText(value);
+  let history = emptyHistoryHash;
+  for (const at of [0, 1]) {
+    history = extendHistoryHash(history, digest);
+    properties.recordAppliedSlot(r1, slot(at), digest, history, origin, true);
+  }
   expect(findingOf(properties)).toBe(finding);
 });
