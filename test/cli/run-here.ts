@@ -17,13 +17,23 @@ export async function runHere(...words: readonly string[]) {
       return true;
     }),
   );
-  const listeners = process.stdout.listeners('error');
+  const removers = [
+    newListenerRemover(process.stdout, 'error'),
+    ...['SIGHUP', 'SIGINT', 'SIGTERM'].map((signal) => newListenerRemover(process, signal)),
+  ];
   try {
     return { code: await runCommandLine(words, installation), ...written };
   } finally {
     for (const spy of spies) spy.mockRestore();
     // A command listens until its process ends, but this process runs hundreds of them.
-    for (const listener of process.stdout.listeners('error'))
-      if (!listeners.includes(listener)) process.stdout.off('error', listener as () => void);
+    for (const remove of removers) remove();
   }
+}
+
+function newListenerRemover(emitter: NodeJS.EventEmitter, event: string): () => void {
+  const before = emitter.listeners(event);
+  return () => {
+    for (const listener of emitter.listeners(event))
+      if (!before.includes(listener)) emitter.off(event, listener as () => void);
+  };
 }
