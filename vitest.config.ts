@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { bindImports } from './test/bind-imports.js';
 import { freshBuild } from './test/fresh-build.js';
+import { isLong } from './test/seeds.js';
 import { ShortReport } from './test/short-report.js';
 
 // Node.js reads these certificates whenever it starts, which takes longer than the rest of its start.
@@ -17,8 +18,8 @@ process.env.NODE_ENV = 'production';
 // Suggested commands read as in an installation, wherever the clone lies.
 process.env.PAXOS_TUI_COMMAND = 'paxos-tui';
 
-// Every program that a test starts has a seed. `test:long` tries new ones.
-if (process.env.PAXOS_TUI_LONG === undefined) process.env.PAXOS_SEED ??= '1';
+// Every program that a test starts has a seed. The fuzzer tries new ones.
+process.env.PAXOS_SEED ??= '1';
 
 /** Tests that start programs, workers or terminals, use all cores, or try whole commands, such as `hunt`. */
 const processes = 'test/**/*.{process,slow}.test.ts';
@@ -32,20 +33,27 @@ const alone = 'test/**/*.alone.test.ts';
 /** `quick` or `slow`, from scripts/test.mjs. Without it, as in an editor, all tests run. */
 const suite = process.env.PAXOS_TUI_SUITE;
 
-/** Returns the pure files in which the suite has no test, so that they are not even loaded. */
+/** A file does more in `test:long` if it imports `isLong`, or one of the three helpers that read it. */
+const longImport = /^import [^;]*\b(?:isLong|misfitsOf|nodeReleases|shippedScenarios)\b/m;
+
+function isOutside(text: string): boolean {
+  if (isLong) return !longImport.test(text);
+  return text.includes('@module-tag slow') ? suite === 'quick' : suite === 'slow' && !/\btags:\s*\[?'slow'/.test(text);
+}
+
+/** Returns the files in which the suite has no test, so that they are not even loaded. Only pure files have tags. */
 function filesOutsideSuite(): string[] {
-  if (suite === undefined) return [];
+  if (suite === undefined && !isLong) return [];
   const folder = new URL('test/', import.meta.url);
-  const isOutside = (text: string): boolean =>
-    text.includes('@module-tag slow') ? suite === 'quick' : suite === 'slow' && !/\btags:\s*\[?'slow'/.test(text);
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.test\.tsx?$/.test(name) && isOutside(readFileSync(new URL(name, folder), 'utf8')))
     .map((name) => `test/${name}`);
 }
 
-/** Only what hangs takes so long: the full counts run for hours on a busy machine. */
-const limitMs = process.env.PAXOS_TUI_LONG === undefined ? 600_000 : 14_400_000;
-const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true } };
+/** Only what hangs takes so long: an exhaustive search may need most of an hour on a busy machine. */
+const limitMs = isLong ? 3_600_000 : 600_000;
+const rounds = process.env.PAXOS_TUI_FUZZ_TURN === undefined ? {} : { runner: 'test/fuzz/round-runner.ts' };
+const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true }, ...rounds };
 const setupFiles = ['test/few-descriptors.ts', 'test/seed-properties.ts', 'test/long-tests.ts'];
 const tagged = {
   ...common,
@@ -89,7 +97,7 @@ export default defineConfig({
           ...besideOthers,
           name: 'processes',
           include: suite === 'quick' ? quickProcesses : [processes],
-          exclude: suite === 'slow' ? quickProcesses : [],
+          exclude: [...(suite === 'slow' ? quickProcesses : []), ...(isLong ? tagged.exclude : [])],
           setupFiles: [...setupFiles, 'test/cli/program-hooks.ts'],
           isolate: false,
         },

@@ -1,7 +1,4 @@
-/**
- * Runs vitest with the given arguments. `--quick` and `--slow` choose one of the two suites. `--long` turns on the full
- * counts of seeds, kills and repetitions.
- */
+/** Runs vitest with the given arguments. `--quick`, `--slow` and `--long` choose a suite. */
 import { execa } from 'execa';
 
 const ownOptions = new Map([

@@ -3,7 +3,7 @@
  * Vitest's --tags-filter would report them as skipped, and so hide the tests that this machine cannot run.
  *
  * `describe` takes the tag too, and a comment with the module tag marks a whole file. Keep an example of each subject
- * in the quick suite. Both suites use few seeds; the full counts apply if PAXOS_TUI_LONG is set.
+ * in the quick suite.
  */
 import { type RunnerTestSuite, TestRunner } from 'vitest';
 

@@ -96,10 +96,24 @@ jobs:
       - run: node scripts/try-program.mjs "$(npm root -g)/paxos-tui"
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: lts/*
+      - uses: mamba-org/setup-micromamba@v3
+      - run: npm run test:long
+      # The fuzzer leaves out the tests that only pass a seed on to the programs that they start.
+      - if: ${{ !cancelled() }}
+        run: PAXOS_SEED=${{ github.run_number }} npx vitest run --project processes
+  fuzz:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:
-        piece: [1, 2, 3, 4, 5, 6, 7, 8]
+        machine: [1, 2, 3, 4, 5, 6, 7, 8] # each draws its own seeds
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
@@ -107,5 +121,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: lts/*
-      - uses: mamba-org/setup-micromamba@v3
-      - run: npm run test:long -- --shard=${{ matrix.piece }}/8
+      - run: npm run fuzz -- --minutes 330

@@ -26,6 +26,7 @@ import { smallPresetOf } from '../../src/protocols/log/lab/schedule/small-copy.j
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { presetNamed } from '../sim/judged.js';
+import { isLong } from '../seeds.js';
 import { type StepChange, wrongFacts, wrongRuns } from './changed-facts.js';
 import { factsIn } from '../protocols/log/check/log-script.js';
 import { verdictOf } from './verdict-of.js';
@@ -42,7 +43,7 @@ import {
 } from './wrong-facts.js';
 
 /** The maximum number of places in a recording at which each change is tried. */
-const placesMax = process.env.PAXOS_TUI_LONG === undefined ? 5 : 1_000;
+const placesMax = isLong ? 1_000 : 5;
 
 /** Returns the records of a run, followed by an end record. */
 function recorded(run: (onRecord: (record: TraceRecord) => void) => unknown): readonly TraceRecord[] {

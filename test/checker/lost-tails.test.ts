@@ -15,11 +15,10 @@ import { smallPresetOf } from '../../src/protocols/log/lab/schedule/small-copy.j
 import { presetNamed } from '../sim/judged.js';
 import { startCluster } from '../protocols/log/lab/log-cluster.js';
 import { traceOf } from '../guests/check/exchanges.js';
+import { testSeeds } from '../seeds.js';
 import { interleave, loseTails } from './interleaving.js';
 import { factsIn } from '../protocols/log/check/log-script.js';
 import { verdictOf } from './verdict-of.js';
-
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   const sequence = records.filter(({ node }) => node === null).length;
@@ -41,10 +40,7 @@ function expectNoAlarm(records: readonly TraceRecord[], seed: number): void {
 }
 
 /** Returns the first seeds, and the `known` seeds that once caused a false violation. */
-const seedsOf = (known: readonly number[]): readonly number[] => [
-  ...Array.from({ length: isLong ? 300 : 1 }, (_, index) => index + 1),
-  ...known,
-];
+const seedsOf = (known: readonly number[]): readonly number[] => [...testSeeds(1), ...known];
 
 describe('losing any number of last records of killed nodes causes no violation', () => {
   test.each([

@@ -10,9 +10,9 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetChanged, verdictAlone } from '../sim/judged.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seeds, triesPerKind] = isLong ? [Number(process.env.PAXOS_TUI_SEEDS ?? 60), 8] : [1, 2];
+const triesPerKind = isFuzzing ? 8 : 2;
 
 type Records = readonly TraceRecord[];
 
@@ -84,7 +84,7 @@ describe.each([
   test('no damage is a violation, and a missing tail is unknown', async () => {
     const preset = await presetChanged(name, overrides);
     const wrong: string[] = [];
-    for (let seed = 1; seed <= seeds; seed++) wrong.push(...wrongVerdicts(preset, seed, triesPerKind));
+    for (const seed of testSeeds(1)) wrong.push(...wrongVerdicts(preset, seed, triesPerKind));
     expect(wrong).toEqual([]);
   });
 });

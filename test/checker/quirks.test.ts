@@ -12,9 +12,9 @@ import { expect, test } from 'vitest';
 import { allBrokenVersions } from '../../src/sim/gallery/broken-versions.js';
 import type { BrokenVersion } from '../../src/sim/gallery/gallery.js';
 import { runExhibit } from '../sim/gallery/kills.js';
+import { isLong } from '../seeds.js';
 
 const seeds = [1, 2];
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const file = path.join(import.meta.dirname, 'quirks.txt');
 
 type Broken = ReadonlyMap<string, number>;
@@ -52,7 +52,7 @@ test('each quirk breaks what it broke before', async () => {
   const known = stored();
   const lines = allBrokenVersions.map((brokenVersion) => {
     const line = known.get(brokenVersion.name);
-    // A version that violated nothing in these seeds has no violation to lose. Only PAXOS_TUI_LONG reruns it.
+    // A version that violated nothing in these seeds has no violation to lose. Only `test:long` reruns it.
     if (!isLong && line === `${brokenVersion.name}: nothing`) return line;
     const broken = brokenBy(brokenVersion);
     return line !== undefined && isAlike(line, broken) ? line : lineOf(brokenVersion.name, broken);

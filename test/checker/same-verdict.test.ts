@@ -22,6 +22,7 @@ import { type RunMode, runPreset, seedRunners } from '../../src/sim/seeds/run-se
 import { runSeed } from '../../src/sim/seeds/seeds.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { presetChanged, presetNamed, presetsFolder } from '../sim/judged.js';
+import { isLong } from '../seeds.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'same-verdict-'));
 const file = join(folder, 'run.ndjson');
@@ -141,12 +142,9 @@ test.each([
   expect([run.verdict.holds, (await checkFile()).state === 'holds']).toEqual([holds, holds]);
 });
 
-test.each(process.env.PAXOS_TUI_LONG === undefined ? [] : allBrokenVersions.map(({ name }) => name))(
-  '%s, in every mode',
-  async (bug) => {
-    const name = presetNameOf(bug);
-    const preset = withBugs(await presetNamed(name), [bug]);
-    for (const mode of name === 'duel' ? (['plain', 'swarm'] as const) : (['plain', 'swarm', 'strokes'] as const))
-      for (let seed = 1; seed <= 5; seed++) await judgeEveryWay(preset, mode, seed);
-  },
-);
+test.each(isLong ? allBrokenVersions.map(({ name }) => name) : [])('%s, in every mode', async (bug) => {
+  const name = presetNameOf(bug);
+  const preset = withBugs(await presetNamed(name), [bug]);
+  for (const mode of name === 'duel' ? (['plain', 'swarm'] as const) : (['plain', 'swarm', 'strokes'] as const))
+    for (let seed = 1; seed <= 5; seed++) await judgeEveryWay(preset, mode, seed);
+});

@@ -13,10 +13,11 @@ import { loadPreset } from '../../src/preset/load.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
+import { testSeeds } from '../seeds.js';
 import { interleave, loseTails } from './interleaving.js';
 import { verdictOf } from './verdict-of.js';
 
-const schedules = process.env.PAXOS_TUI_LONG === undefined ? 10 : 500;
+const schedules = 10;
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 const presets = new Map<string, Preset>();
 
@@ -41,7 +42,7 @@ const isLostWithBoth = /^the recording does not show whether a client submitted 
 
 describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s', (name) => {
   test('have no violation in time order, when reordered, or when kills lose the last records', { tags: 'slow' }, () => {
-    for (let seed = 1; seed <= schedules; seed++) {
+    for (const seed of testSeeds(schedules)) {
       const records = simulate(name, seed);
       const random = seededRandom(hashNumbers(seed, 1));
       const cut = loseTails(records, () => random.between(0, 6));
@@ -58,7 +59,7 @@ describe.each(['run', 'run2', 'run3', 'crash-phase-1'])('random schedules of %s'
   });
 
   test('are unknown, never violated, if records are missing in the middle', { tags: 'slow' }, () => {
-    for (let seed = 1; seed <= schedules; seed++) {
+    for (const seed of testSeeds(schedules)) {
       const random = seededRandom(hashNumbers(seed, 2));
       const records = simulate(name, seed);
       const left = records.filter(({ kind }) => kind === 'run' || random.between(0, 49) > 0);

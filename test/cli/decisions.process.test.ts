@@ -7,18 +7,16 @@ import { createMachine } from '../../src/protocols/machines.js';
 import { retrace } from '../sim/retraced.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { isFuzzing, isLong, testSeed } from '../seeds.js';
 import { decisionsOf, recordsOf, run } from './program.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-const rounds = isLong ? 20 : 1;
+const rounds = isLong ? 5 : 1;
 const presets = ['run', 'run2', 'run3'] as const;
-/** Only `test:long` tries each case with every preset. */
-const presetsOr = (one: (typeof presets)[number]) => (isLong ? presets : [one]);
+/** Only `test:long` and the fuzzer try each case with every preset. */
+const presetsOr = (one: (typeof presets)[number]) => (isLong || isFuzzing ? presets : [one]);
 /** A busy machine may miss the deadlines of the presets. */
 const patience = ['--set', 'expect.within=2m'];
 
-/** The seed of the random kills, and of the first run. */
-const seed = Number(process.env.PAXOS_SEED ?? 1);
 let runs = 0;
 
 /** mulberry32: a seed gives the same numbers everywhere. */
@@ -30,7 +28,7 @@ function draw(from: number, round: number, max: number): number {
 }
 
 async function expectOneDecision(...words: string[]): Promise<Preset> {
-  const { code, stdout, stderr } = await run(...words, ...patience, '--seed', String(seed + runs++), '--json');
+  const { code, stdout, stderr } = await run(...words, ...patience, '--seed', String(testSeed(1 + runs++)), '--json');
   const records = recordsOf(stdout);
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');
@@ -57,6 +55,9 @@ const unexpectedEndsIn = (records: readonly TraceRecord[]) =>
     const { expected, code } = record.event;
     return expected && (code === null || code === 0) ? [] : [record];
   });
+
+/** The seed of the random kills. */
+const seed = testSeed();
 
 describe(`one value is decided at every learner and client, ${rounds} times`, () => {
   test.each(presetsOr('run2'))('%s', async (name) => {

@@ -14,8 +14,9 @@ import { singleDecreeCoverageGoals } from '../../src/protocols/decrees/lab/cover
 import type { Preset } from '../../src/schema/preset.js';
 import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 import { presetsFolder } from '../sim/judged.js';
+import { isFuzzing, testSeed } from '../seeds.js';
 
-const seeds = process.env.PAXOS_TUI_LONG === '1' ? 50_000 : 500;
+const seeds = 500;
 const eventsMin = 2_000 * seeds;
 const eventsOfSeedMin = 2_000;
 
@@ -56,7 +57,14 @@ describe('many seeds', () => {
     const coreUrl = new URL('../../dist/seeds-core.cjs', import.meta.url);
     const cores = availableParallelism();
     const taskOf = (seed: number) => presetTaskOf(presetOf(seed), seed, true);
-    const options = { taskOf, first: 1, last: seeds, keepGoing: false, cores, workerScriptUrl: coreUrl };
+    const options = {
+      taskOf,
+      first: testSeed(),
+      last: testSeed(seeds),
+      keepGoing: false,
+      cores,
+      workerScriptUrl: coreUrl,
+    };
     report = await startSeedPool({ ...options, onReport: () => {} }).done;
   });
 
@@ -69,7 +77,7 @@ describe('many seeds', () => {
     expect(told).toEqual([]);
   });
 
-  test('reach the required numbers of seeds, events and decrees', () => {
+  test.skipIf(isFuzzing)('reach the required numbers of seeds, events and decrees', () => {
     expect(report.seeds).toBe(seeds);
     expect(report.repeated).toBe(seeds);
     expect(report.fewestEvents).toBeGreaterThanOrEqual(eventsOfSeedMin);
@@ -77,7 +85,7 @@ describe('many seeds', () => {
     expect(report.decrees).toBeGreaterThan(5 * seeds);
   });
 
-  test('reach every coverage goal', () => {
+  test.skipIf(isFuzzing)('reach every coverage goal', () => {
     expect(singleDecreeCoverageGoals.filter((name) => report.sightings[name] === undefined)).toEqual([]);
   });
 });

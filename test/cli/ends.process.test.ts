@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { isLong } from '../seeds.js';
 import { mainPath, recordsOf, run, start } from './program.js';
 import { runHere } from './run-here.js';
 
@@ -85,7 +86,7 @@ describe('the exit code says how the run ended', () => {
   });
 
   test('kill -9 while the workers are starting leaves no process or disk behind', async () => {
-    const kills = process.env.PAXOS_TUI_LONG === undefined ? 2 : 40;
+    const kills = isLong ? 40 : 2;
     for (let each = 0; each < kills; each++) {
       const program = start([...endless, '--set', 'storage=disk']);
       await program.untilSpawned(1 + ((1 + 3 * each) % 7));

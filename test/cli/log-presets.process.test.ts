@@ -5,12 +5,12 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { listPresets } from '../../src/preset/list.js';
+import { isLong } from '../seeds.js';
 import { run } from './program.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 const ofDecrees = ['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1'];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name).filter((name) => !ofDecrees.includes(name));

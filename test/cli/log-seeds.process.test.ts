@@ -13,9 +13,9 @@ import type { Preset } from '../../src/schema/preset.js';
 import { smallPresetOf, smallPresetCommandsMax } from '../../src/protocols/log/lab/schedule/small-copy.js';
 import { emptyReport, type SeedsReport } from '../../src/sim/seeds/seeds.js';
 import { presetNamed, presetsFolder } from '../sim/judged.js';
+import { isFuzzing, isLong, testSeed } from '../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-const seeds = isLong ? 50_000 : 1_000;
+const seeds = 1_000;
 /** Every seed has at least one period of faults and a recovery. The average must be 50% above this minimum. */
 const eventsOfSeedMin = 600;
 const eventsMin = 900 * seeds;
@@ -57,8 +57,8 @@ describe('presets of a log', () => {
   beforeAll(async () => {
     const options = {
       taskOf: tasksOf(presetOf),
-      first: 1,
-      last: seeds,
+      first: testSeed(),
+      last: testSeed(seeds),
       keepGoing: false,
       workerScriptUrl: coreUrl,
     };
@@ -92,13 +92,13 @@ describe('presets of a log', () => {
     expect(one.seeds).toBe(1);
   });
 
-  test('small copies produce at least the minimum number of events and slots', () => {
+  test.skipIf(isFuzzing)('small copies produce at least the minimum number of events and slots', () => {
     expect(report.fewestEvents).toBeGreaterThanOrEqual(eventsOfSeedMin);
     expect(report.events).toBeGreaterThanOrEqual(eventsMin);
     expect(report.decrees).toBeGreaterThan(slotsMin);
   });
 
-  test('small copies reach the coverage goals', () => {
+  test.skipIf(isFuzzing)('small copies reach the coverage goals', () => {
     const asked = logCoverageGoals.filter((name) => name !== unreachedGoal);
     expect(asked.filter((name) => report.sightings[name] === undefined)).toEqual([]);
   });

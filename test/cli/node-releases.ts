@@ -2,13 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { lacks } from '../needs.js';
+import { isLong } from '../seeds.js';
 
 /** Each stands for the newest release whose version begins like this. */
 const all = ['20.19', '20', '22.12', '22', '24', '*'];
 const named = process.env.PAXOS_TUI_NODE_RELEASES?.split(' ') ?? [];
 
-/** The releases to test. The list is empty unless PAXOS_TUI_NODE_RELEASES or PAXOS_TUI_LONG is set. */
-export const nodeReleases: readonly string[] = process.env.PAXOS_TUI_LONG === undefined ? named : all;
+/** The releases to test. Outside `test:long`, these are only those in PAXOS_TUI_NODE_RELEASES. */
+export const nodeReleases: readonly string[] = isLong ? all : named;
 
 /** Installs the releases below `folder`. Returns the path of each executable, by version. */
 export function installNodeReleases(folder: string, releases: readonly string[]): ReadonlyMap<string, string> {

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { compareBallots, formatBallot } from '../../src/paxos/ballot.js';
 import type { Effect } from '../../src/paxos/effect.js';
+import { isLong } from '../seeds.js';
 import { decisionsOf, recordsOf, run } from './program.js';
 import { freeUdpPorts } from '../free-port.js';
 
@@ -42,8 +43,6 @@ function crashesIn(stdout: string): number[] {
       : [],
   );
 }
-
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 
 describe('the presets show what they teach', () => {
   // The number of pre-emptions depends on the machine, so only the simulator tests check it. A delay of 600 ms ensures

@@ -8,21 +8,22 @@ import { drawPlan } from '../../bench/havoc/plan.js';
 import { runHavoc } from '../../bench/havoc/run.js';
 import type { Operation } from '../../bench/havoc/watch.js';
 import { nodeId } from '../../src/paxos/ballot.js';
+import { isFuzzing, isLong, testSeed } from '../seeds.js';
 import { guardPath } from './bundle.js';
 import { realWorker } from './clusters.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const wallClockPath = new URL('../../bench/havoc/wall-clock.cjs', import.meta.url).pathname;
 const small = { kills: 5, partitions: 2, pauses: 1, steps: 500, operations: 200 };
 const whole = { kills: 200, partitions: 50, pauses: 20, steps: 500, operations: 10_000 };
-const holdMaxMs = isLong ? 2_500 : 600;
+const holdMaxMs = isLong || isFuzzing ? 2_500 : 600;
 
-test.each(isLong ? [3, 5] : [3])(
+test.each(isLong || isFuzzing ? [3, 5] : [3])(
   'with %i replicas nothing that was acknowledged is lost, and every history is linearizable',
   async (replicas) => {
     const paths = { workerPath: realWorker, guardPath, wallClockPath, tracePath: null };
     const counts = isLong ? whole : small;
-    const outcome = await runHavoc({ ...counts, ...paths, holdMaxMs, replicas, clients: 3, seed: 9 }, () => {});
+    const seed = testSeed(9);
+    const outcome = await runHavoc({ ...counts, ...paths, holdMaxMs, replicas, clients: 3, seed }, () => {});
     expect(outcome.problems).toEqual([]);
     expect(outcome.verdict).toMatchObject({ state: 'holds', pending: 0 });
     const killed = outcome.healings.flatMap(({ disturbance }) =>

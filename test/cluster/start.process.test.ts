@@ -4,6 +4,7 @@ import { createSocket } from 'node:dgram';
 import { describe, expect, test } from 'vitest';
 import { runtimeFolderPath } from '../../src/cluster/run/run-folder.js';
 import { nodeId } from '../../src/paxos/ballot.js';
+import { isLong } from '../seeds.js';
 import { createClusters, realWorker } from './clusters.js';
 import { heardBy, hears } from './heard.js';
 import { processEvent } from './observer.js';
@@ -57,16 +58,13 @@ describe('the beginning of a run', () => {
     expect(existsSync(cluster.runFolder)).toBe(false);
   });
 
-  test.runIf(process.env.PAXOS_TUI_LONG)(
-    'a worker that never sends a hello does not block the start for ever',
-    async () => {
-      const { cluster } = await start('never-says-hello');
-      expect(await cluster.ready).toEqual({
-        ok: false,
-        reason: 'no node started: paxos-tui gave up after waiting 15 seconds',
-      });
-    },
-  );
+  test.runIf(isLong)('a worker that never sends a hello does not block the start for ever', async () => {
+    const { cluster } = await start('never-says-hello');
+    expect(await cluster.ready).toEqual({
+      ok: false,
+      reason: 'no node started: paxos-tui gave up after waiting 15 seconds',
+    });
+  });
 
   test('a port that is in use is named, and nothing is left behind', async () => {
     const before = runFolders();

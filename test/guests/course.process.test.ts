@@ -7,11 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { portSharingOptions } from '../../src/guests/course/port-sharing.js';
 import { mainPath, run, start } from '../cli/program.js';
 import { lacks } from '../needs.js';
+import { isLong } from '../seeds.js';
 
 const student = fileURLToPath(new URL('fixtures/course', import.meta.url));
 const ours = fileURLToPath(new URL('../../course', import.meta.url));
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Unless PAXOS_TUI_LONG is set, skips cases that other tests cover too or that take most of a minute. */
+/** Outside `test:long`, skips cases that other tests cover too or that take most of a minute. */
 const isForEachRun = ([name]: readonly [string, ...(readonly unknown[])]): boolean =>
   isLong || !['ours', 'deaf'].includes(name);
 let folder: string;

@@ -18,10 +18,10 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { run } from '../cli/program.js';
 import { lacks } from '../needs.js';
+import { isLong } from '../seeds.js';
 
 const student = fileURLToPath(new URL('fixtures/course', import.meta.url));
 const ours = fileURLToPath(new URL('../../course', import.meta.url));
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 let folder: string;
 
 beforeAll(() => {

@@ -10,10 +10,10 @@ import { mainPath, run, start } from '../cli/program.js';
 import { exitOf, within } from '../waiting.js';
 import { lacks } from '../needs.js';
 import { readLines } from '../../src/system/input-lines.js';
+import { isLong } from '../seeds.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const hoardingEcho = `import json, sys
 for line in sys.stdin:
     message = json.loads(line)

@@ -1,15 +1,13 @@
 /**
  * Hosted programs in several languages. Correct ones pass under faults with every seed, and the bugs of incorrect ones
- * are found within a few seeds. PAXOS_TUI_LONG=1 adds programs and runs each with fifty seeds. test/guests/check
+ * are found within a few seeds. `test:long` and the fuzzer add programs. test/guests/check
  * tests every property without running any program.
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { run } from '../cli/program.js';
 import { lacks } from '../needs.js';
-
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-const seeds = isLong ? 50 : 1;
+import { isFuzzing, isLong, testSeeds } from '../seeds.js';
 
 const hasPython = !lacks('python3');
 
@@ -42,16 +40,16 @@ describe.concurrent('correct programs pass under faults', () => {
     ['transactions.mjs', '-w txn-rw-register --node-count 3 --concurrency 2n --nemesis partition,kill,pause'],
     ['transactions.mjs', '-w txn-list-append --concurrency 4n --consistency-models snapshot-isolation -- snapshots'],
   ] as const;
-  test.each([...programs, ...(isLong ? more : [])].filter(canRun))('%s %s', async (program, words) => {
+  test.each([...programs, ...(isFuzzing ? more : [])].filter(canRun))('%s %s', async (program, words) => {
     // A run proves nothing if the machine was so slow that no request was answered. The next seed replaces it.
-    for (let [seed, proven] = [1, 0]; proven < seeds; seed++) {
+    for (const seed of testSeeds(7)) {
       const { code, stdout, stderr } = await host(program, seed, words);
       expect(`seed ${seed}\n${stdout}${stderr}`).toMatch(
         code === 0 ? /^safety holds/m : /^safety (?:holds|is unknown)/m,
       );
-      expect(code === 0 || seed < 2 * seeds + 5).toBe(true);
-      if (code === 0) proven++;
+      if (code === 0) return;
     }
+    expect.fail('no request was answered with any of the seeds');
   });
 });
 

@@ -10,10 +10,10 @@ import { noFaults } from '../../src/protocols/own/lab/protocol-faults.js';
 import { isFailure, runInMode, searchModes } from '../../src/protocols/own/lab/search.js';
 import { requireUserModule } from '../../src/system/user-module.js';
 import { watchdog } from '../../src/system/watchdog.js';
+import { isLong, testSeeds } from '../seeds.js';
 import { patched } from './examples.js';
 import { read } from './pages.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -84,7 +84,7 @@ describe.each(Object.keys(knownSeeds))('%s', (example) => {
   });
 
   test.each(answered('Safe'))('$number is safe: $title', (change) => {
-    expect(firstFailure(applied(change), upTo(isLong ? documentedSeeds : 5))).toBeNull();
+    expect(firstFailure(applied(change), testSeeds(5))).toBeNull();
   });
 });
 

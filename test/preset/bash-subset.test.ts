@@ -1,6 +1,7 @@
 /** A script comes to the same hosts.txt, launches and signals as in a real bash, or one of its lines gets a warning. */
 import { afterAll, expect, test } from 'vitest';
 import { lacks } from '../needs.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { randomScript, scriptAround, statementsOutside } from './random-script.js';
 import { ourReading, RealBash } from './real-bash.js';
 
@@ -8,16 +9,16 @@ const bash = new RealBash();
 afterAll(bash.close);
 
 test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn', { tags: 'slow' }, () => {
-  const count = process.env.PAXOS_TUI_LONG === undefined ? 30 : 9_000;
+  const count = 30;
   let compared = 0;
-  for (let seed = 1; seed <= count; seed++) {
+  for (const seed of testSeeds(count)) {
     const script = randomScript(seed);
     const { problemLines, ...ours } = ourReading(script);
     if (problemLines.length > 0) continue;
     expect(ours, `seed ${seed}:\n${script}`).toEqual(bash.read(script));
     compared++;
   }
-  expect(compared, 'warning of everything is no answer').toBeGreaterThan(count / 2);
+  if (!isFuzzing) expect(compared, 'warning of everything is no answer').toBeGreaterThan(count / 2);
 });
 
 test.each(statementsOutside)('%s gets a warning with its line', (statement) => {

@@ -65,7 +65,7 @@ test('any commands about the network leave the same faults at the prompt and in 
       const planned = networkAtEnd(presetWith({ ...withRule, faults: timed(commands) }));
       expect([planned.rules, planned.groups]).toEqual([typed.rules, typed.groups]);
     }),
-    { numRuns: 150, seed: 1 },
+    { numRuns: 150 },
   );
 });
 
@@ -82,7 +82,7 @@ test('whatever was typed or undone is saved as faults that lead to the same netw
       const saved = networkAtEnd(presetWith({ ...withRule, faults }));
       expect(effectsOf(saved)).toEqual(effectsOf(networkFaultSettings(run.facts)));
     }),
-    { numRuns: 200, seed: 1 },
+    { numRuns: 200 },
   );
 });
 

@@ -12,8 +12,8 @@ import {
   runToAnswers,
   startCluster,
 } from '../protocols/log/lab/log-cluster.js';
+import { isLong } from '../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const lanes = appends(2, 8);
 const operations = 16;
 const downMs = 400;

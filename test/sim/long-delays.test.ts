@@ -6,10 +6,9 @@ import type { RuleMessageType } from '../../src/faults/settings.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { pick } from '../../src/sim/schedules/faults.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { type Delayed, DelayedRun, eachLink, eachType } from './delayed-run.js';
 import { presetChanged } from './judged.js';
-
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 /** A later delay begins after the election and the preset's own work. With `restart`, a proposer restarts then. */
 const beginnings = ['start', 'later', 'restart'] as const;
@@ -55,10 +54,10 @@ describe.each([
   ...['run', 'run2', 'run3', 'duel', 'crash-phase-1'],
   ...['multicast', 'multicast-2-acceptors', 'multicast-catch-up', 'multicast-loss'],
 ])('%s under delays of 1 to 15 s', (name) => {
-  test.each(isLong ? [1, 2, 3, 4, 5, 6] : [name.length])('seed %i', async (seed) => {
+  test.each(testSeeds([name.length]))('seed %i', async (seed) => {
     const preset = await load(name);
     const random = seededRandom(seed);
-    const types = isLong ? eachType(preset) : [pick(random, eachType(preset))];
+    const types = isFuzzing ? eachType(preset) : [pick(random, eachType(preset))];
     const links = types.map(() => pick(random, eachLink(preset)));
     for (const delayed of [...types, ...links])
       survive(preset, delayed, random.between(1_000, 15_000), beginnings[seed % beginnings.length] ?? 'start', seed);

@@ -5,6 +5,7 @@ import type { PropertyName } from '../../src/checker/verdict/verdict.js';
 import { logBugSetupOf } from '../../src/protocols/log/lab/bug-setups.js';
 import { logScheduleWith } from '../../src/protocols/log/lab/lab.js';
 import type { Preset } from '../../src/schema/preset.js';
+import { isLong } from '../seeds.js';
 import {
   answersReadsToLastAsker,
   forgetsOnRestart,
@@ -65,10 +66,7 @@ describe('broken state machines are caught', () => {
       const options = { preset, seed, createMachine: machine, schedule: logScheduleWith(lasting), onRecord: () => {} };
       return runWithRandomFaults(options, { isHashed: false }).outcome.state === 'failed';
     };
-    const seeds =
-      process.env.PAXOS_TUI_LONG === undefined
-        ? [...starvedSeeds, shownBy]
-        : Array.from({ length: shownBy }, (_, at) => at + 1);
+    const seeds = isLong ? Array.from({ length: shownBy }, (_, at) => at + 1) : [...starvedSeeds, shownBy];
     const stuck = seeds.filter((seed) => isStuck(seed, answersReadsToLastAsker));
     // Some cuts starve that client's reads even with correct replicas. Our real client must get through them.
     const starved = stuck.filter((seed) => isStuck(seed, createMachine));

@@ -11,11 +11,11 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { listPresets } from '../../src/preset/list.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
+import { testSeeds } from '../seeds.js';
 import { presetNamed, presetsFolder } from './judged.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 /** A few seeds are enough: other tests run these presets, or scaled-down copies, with many seeds. */
-const seeds = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
+const seeds = testSeeds(1);
 const names = (await listPresets(presetsFolder)).map(({ name }) => name);
 
 describe('presets', () => {
@@ -64,7 +64,7 @@ describe('presets', () => {
 
   test('duel: both proposers are pre-empted, at least three times in total', async () => {
     const preset = await presetNamed('duel');
-    for (let seed = 1; seed <= (isLong ? 100 : 10); seed++) {
+    for (const seed of testSeeds(10)) {
       const preempted = recordsOf(preset, seed).flatMap((record) =>
         record.kind === 'step' ? record.effects.flatMap(({ type }) => (type === 'preempted' ? [record.node] : [])) : [],
       );
@@ -75,7 +75,7 @@ describe('presets', () => {
 
   test('crash-phase-1: all three planned crashes happen', async () => {
     const preset = await presetNamed('crash-phase-1');
-    for (let seed = 1; seed <= (isLong ? 20 : 5); seed++) {
+    for (const seed of testSeeds(5)) {
       const crashed = recordsOf(preset, seed).flatMap((record) =>
         record.kind === 'process' && record.event.type === 'exited' ? [record.subject] : [],
       );

@@ -1,24 +1,13 @@
-/**
- * Random users of the five presets and the examples. `test:long` runs 10,000 of them. To run a range, or one again:
- * `PAXOS_USERS=1..500 npx vitest run test/sim/random-user.test.ts`
- */
+/** Random users of the five presets and the examples. */
 // @module-tag slow
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { parseSeedRange } from '../../src/system/seed.js';
+import { isFuzzing, testSeed } from '../seeds.js';
 import { targets, visit } from './random-user.js';
 
-const { PAXOS_USERS, PAXOS_TUI_LONG } = process.env;
-const range = parseSeedRange(PAXOS_USERS ?? (PAXOS_TUI_LONG === undefined ? '1..40' : '1..10000'));
-if ('expected' in range) throw new Error(`PAXOS_USERS is "${PAXOS_USERS}": ${range.expected}`);
-
-const usersPerTest = 100;
-const parts = Array.from({ length: Math.ceil((range.last - range.first + 1) / usersPerTest) }, (_, part) => {
-  const first = range.first + part * usersPerTest;
-  return [first, Math.min(range.last, first + usersPerTest - 1)] as const;
-});
+const parts = [[testSeed(), testSeed(40)]] as const;
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-users-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -34,7 +23,7 @@ test.each(parts)('users %i..%i see no violation, get their work done, and save t
   expect(problems.join('\n')).toBe('');
   const kinds = ['propose', 'next-decree', 'kill', 'restart', 'wipe', 'pause', 'pause-cluster', 'faults', 'save'];
   const more = ['burst', 'long-delay', 'restart-client', 'holds', 'blocked'];
-  if (last - first >= 39) expect([...tried]).toEqual(expect.arrayContaining([...targets, ...kinds, ...more]));
+  if (!isFuzzing) expect([...tried]).toEqual(expect.arrayContaining([...targets, ...kinds, ...more]));
 });
 
 test('a typed request that waits behind a repeated one is work that is left', async () => {

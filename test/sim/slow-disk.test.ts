@@ -10,6 +10,7 @@ import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { createWorld, simulatedPace } from '../../src/sim/world/world.js';
 import { Silence } from '../../src/views/cluster/silence.js';
 import { FaultyRun } from '../tui/faulty-run.js';
+import { testSeeds } from '../seeds.js';
 import { presetChanged } from './judged.js';
 
 const syncsOf = (records: readonly TraceRecord[], node: number) =>
@@ -60,7 +61,7 @@ describe('in a simulation', () => {
     expect(silence.fromMs).toBeGreaterThan(first.atMs);
   });
 
-  const seeds = process.env.PAXOS_TUI_LONG === '1' ? 60 : 3;
+  const seeds = 3;
   test.each(['run', 'run2', 'run3', 'multicast', 'replicas'])(
     '%s is safe and finishes under disks that change their speed, and restarts',
     { tags: 'slow' },
@@ -68,7 +69,7 @@ describe('in a simulation', () => {
       const { proposers, acceptors, learners, log } = (await presetChanged(name, [])).configuration;
       const nodes = log?.members ?? [...proposers, ...acceptors, ...learners];
       const written = await presetChanged(name, ['expect.within=60m']);
-      for (let seed = 1; seed <= seeds; seed++) {
+      for (const seed of testSeeds(seeds)) {
         const random = seededRandom(seed);
         const anyNode = () => nodes[random.between(0, nodes.length - 1)] ?? expect.fail('no node');
         const events = Array.from({ length: 12 }, (_, at) => ({

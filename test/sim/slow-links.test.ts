@@ -8,9 +8,9 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import { parseCluster } from '../../src/sim/scenario/cluster.js';
 import { createWorld } from '../../src/sim/world/world.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-const seeds = isLong ? [1, 2, 3, 4, 5] : [1];
+const seeds = testSeeds(1);
 const hopsMax = 100;
 
 const delay = (ms: number): FaultRule => ({ ...noFault, delayMinMs: ms, delayMaxMs: ms });
@@ -34,7 +34,7 @@ function start(cluster: string, rules: readonly FaultRule[], seed: number) {
   return { world, reaches, pass, ...preset.configuration };
 }
 
-test.each([2_200, 7_000, ...(isLong ? [30_000] : [])])('a log answers on links that take %i ms', (ms) => {
+test.each([2_200, 7_000, ...(isFuzzing ? [30_000] : [])])('a log answers on links that take %i ms', (ms) => {
   for (const seed of seeds) {
     const { world, reaches } = start('replicas=3 clients=1 app=kv', [delay(ms)], seed);
     world.propose(nodeId(3), 'put a 1', null);
@@ -71,7 +71,7 @@ test('a replica fetches a snapshot of many parts on slow links', () => {
   expect(reaches(2, 'snapshot', hopsMax * 3_000)).toBe(true);
 });
 
-test.each([2_200, ...(isLong ? [7_000, 30_000] : [])])('a broadcast delivers on links that take %i ms', (ms) => {
+test.each([2_200, ...(isFuzzing ? [7_000, 30_000] : [])])('a broadcast delivers on links that take %i ms', (ms) => {
   for (const seed of seeds) {
     const { world, reaches, clients, learners } = start('broadcast proposers=3', [delay(ms)], seed);
     for (const client of clients) world.propose(client, 'x', null);

@@ -19,6 +19,7 @@ import { hardlyShown } from '../protocols/broadcast/lab/broadcast-swarms.js';
 import { logSwarmPreset, shownByHandAlone } from '../protocols/log/lab/log-swarm-preset.js';
 import { addReports, emptyReport, type SeedsReport, runSeed } from '../../src/sim/seeds/seeds.js';
 import { runJudgedWalk, type SeedResult, seedRunners } from '../../src/sim/seeds/run-seed.js';
+import { isFuzzing, isLong, testSeeds } from '../seeds.js';
 import {
   answersChangesAtOnce,
   checkpointsOmitKnown,
@@ -27,9 +28,6 @@ import {
 } from './broken-machines.js';
 import { presetChanged, presetNamed, verdictAlone } from './judged.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Multiplies the number of seeds for each kind of cluster. */
-const times = isLong ? 250 : 1;
 /** A bug must be found within this number of seeds. */
 const killSeedsMax = 1_000;
 
@@ -54,7 +52,7 @@ type Walks = readonly (readonly [preset: Preset, seeds: number])[];
 function walkAll(walks: Walks): SeedsReport {
   let report: SeedsReport = emptyReport;
   for (const [preset, seeds] of walks) {
-    for (let seed = 1; seed <= seeds * times; seed++) {
+    for (const seed of testSeeds(seeds)) {
       report = addReports(report, runSeed({ preset, seed, createMachine }, 'fails', 'strokes'));
     }
   }
@@ -86,6 +84,7 @@ test.each<readonly [string, Preset, Walks]>([
     return { seed, violations: trial.verdict.violations, outcome: trial.outcome, strokes: trial.strokes, otherHash };
   });
   expect(told).toEqual([]);
+  if (isFuzzing) return;
   expect(
     combinationNamesOf(labOf(preset.configuration).walk?.combinations ?? {}).filter(
       (name) => sightings[name] === undefined,
@@ -179,7 +178,7 @@ const isWrong = ({ verdict, outcome }: SeedResult): boolean => verdict.state !==
 
 /**
  * Returns the first random schedule that exposes the bug, and asserts that the correct code has no failure with that
- * seed. Unless PAXOS_TUI_LONG is set, the search starts at `shownBy`.
+ * seed. Outside `test:long`, the search starts at `shownBy`.
  */
 function catches(preset: Preset, broken: MachineFactory, shownBy: number): SeedResult {
   let seed = isLong ? 1 : shownBy;

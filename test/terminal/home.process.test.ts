@@ -1,9 +1,10 @@
-/** The home screen in a real terminal: every kind of entry is opened and left. PAXOS_TUI_LONG uses three sizes. */
+/** The home screen in a real terminal: every kind of entry is opened and left. `test:long` uses three sizes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { run } from '../cli/program.js';
+import { isLong } from '../seeds.js';
 import { expectRestored, openInShell, openProgram, type Terminal } from './terminal.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-home-'));
@@ -11,7 +12,7 @@ const sizes = [
   { columns: 80, rows: 24 },
   { columns: 120, rows: 36 },
   { columns: 160, rows: 48 },
-].slice(0, process.env.PAXOS_TUI_LONG === undefined ? 1 : 3);
+].slice(0, isLong ? 3 : 1);
 let terminal: Terminal;
 
 beforeAll(async () => {

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { processesWith, untilNothingLeft } from '../cli/program.js';
 import { until } from '../waiting.js';
+import { testSeed } from '../seeds.js';
 import { openProgram } from './terminal.js';
 import { lacks } from '../needs.js';
 
@@ -88,14 +89,13 @@ test('the error of a program that fails to start stays on the screen', async () 
   }
 });
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const misfit = fileURLToPath(new URL('../guests/fixtures/misfit.mjs', import.meta.url));
 
 test.skipIf(lacks('Linux'))(
   'killing the dashboard at any time leaves no hosted program or child process running',
   async () => {
-    const random = seededRandom(1);
-    for (let round = 0; round < (isLong ? 100 : 2); round++) {
+    const random = seededRandom(testSeed(1));
+    for (let round = 0; round < 2; round++) {
       const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-killed-'));
       const words = ['host', '--bin', misfit, '-w', 'echo', '--node-count', '3', '--', 'forks'];
       const terminal = openProgram(words, { columns: 80, rows: 24 }, { TMPDIR: folder });

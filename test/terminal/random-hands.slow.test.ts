@@ -1,7 +1,7 @@
 /**
  * Random input in a terminal: keys, words, pastes, resizes and incomplete escape sequences, on every screen. The
  * program must still answer, keep its rows within the screen, show no text that only a programmer understands, and
- * restore the terminal. With PAXOS_TUI_LONG=1 the test takes an hour, and reports the slowest answers.
+ * restore the terminal.
  */
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,11 +10,10 @@ import stringWidth from 'string-width';
 import { afterAll, expect, test, vi } from 'vitest';
 import { exitCodes } from '../../src/cli/basics/exit-codes.js';
 import { seededRandom } from '../../src/faults/random.js';
+import { isFuzzing, testSeed } from '../seeds.js';
 import { expectRestored, openInShell, type Terminal } from './terminal.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-const longPlayMs = 3_600_000;
-const shortBurstCount = 3;
+const burstCount = isFuzzing ? 20 : 3;
 const keysOfBurst = 60;
 /** Longer than the program's timeout for an unfinished escape sequence or paste. */
 const askAgainMs = 1_200;
@@ -121,9 +120,8 @@ test('a row that is too wide is noticed', () => {
   expect(rowsWiderThan(4, '\u001b[1;1H\u001b[1mfits\u001b[0m\u001b[2;1H漢字!')).toEqual(['漢字!']);
 });
 
-test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => {
-  const random = seededRandom(places.indexOf(place) + 1);
-  const endMs = Date.now() + longPlayMs / places.length;
+test.for(places)('paxos-tui %s', async (place, { onTestFinished }) => {
+  const random = seededRandom(testSeed(places.indexOf(place) + 1));
   const open = async (): Promise<Terminal> => {
     // A ctrl-z may come after the program has released the terminal. Without noflsh, the kernel then discards the
     // output that we have not read yet, and with it the codes that restore the screen.
@@ -134,13 +132,10 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
     return opened;
   };
   let terminal = await open();
-  const answersMs: number[] = [];
-  while (isLong ? Date.now() < endMs : answersMs.length < shortBurstCount) {
+  for (let burst = 0; burst < burstCount; burst++) {
     terminal.forgetWritten();
     play(terminal, random);
-    const askedAt = performance.now();
-    const hasQuit = await expectAnswer(terminal, checkedRows[answersMs.length % 2] ?? 0);
-    answersMs.push(Math.round(performance.now() - askedAt));
+    const hasQuit = await expectAnswer(terminal, checkedRows[burst % 2] ?? 0);
     if (!hasQuit) continue;
     // A crash also restores the terminal, so only the exit code distinguishes it from a normal quit.
     expect(await terminal.exited, terminal.screen().join('\n')).not.toBe(exitCodes.fatalError);
@@ -152,8 +147,6 @@ test.for(places)('paxos-tui %s', async (place, { annotate, onTestFinished }) => 
   expectRestored(terminal);
   if (process.platform === 'linux')
     await vi.waitFor(() => expect(processesIn(folder)).toEqual([]), { timeout: 30_000, interval: 50 });
-  const slowest = answersMs.toSorted((a, b) => b - a).slice(0, 5);
-  if (isLong) await annotate(`${answersMs.length} bursts; the slowest answers took ${slowest.join(', ')} ms`);
 });
 
 /** Returns the processes whose working directory is `path`. These include all that the program started. */

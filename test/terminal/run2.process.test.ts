@@ -1,5 +1,6 @@
-/** `run2` in a real terminal, from the home screen back to the shell. PAXOS_TUI_LONG adds a large terminal. */
+/** `run2` in a real terminal, from the home screen back to the shell. `test:long` adds a large terminal. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isLong } from '../seeds.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openProgram } from './terminal.js';
 
@@ -7,7 +8,7 @@ const up = '\u001b[A';
 const sizes = [
   { columns: 80, rows: 24 },
   { columns: 160, rows: 48 },
-].slice(0, process.env.PAXOS_TUI_LONG === undefined ? 1 : 2);
+].slice(0, isLong ? 2 : 1);
 
 let terminal: Terminal;
 

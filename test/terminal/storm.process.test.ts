@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
+import { testSeeds } from '../seeds.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, mainPath, openProgram } from './terminal.js';
 
@@ -91,23 +92,20 @@ describe('a recording of run in a terminal', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test.each(process.env.PAXOS_TUI_LONG === undefined ? [1, 2] : [1, 2, 3, 4, 5])(
-    'random keys and resizes with seed %i leave no stale text on the screen',
-    async (seed) => {
-      const terminal = opened();
-      const random = seededRandom(seed);
-      for (let count = 0; count < 150; count++) {
-        terminal.press(keys[random.between(0, keys.length - 1)] ?? '');
-        if (random.between(0, 3) === 0) terminal.resize(random.between(20, 200), random.between(5, 60));
-        if (random.between(0, 9) === 0) await new Promise((resolve) => setImmediate(resolve));
-      }
-      terminal.resize(90, 25);
-      await settle(terminal, seed);
-      const before = terminal.screen();
-      await redraw(terminal);
-      expect(terminal.screen()).toEqual(before);
-    },
-  );
+  test.each(testSeeds(2))('random keys and resizes with seed %i leave no stale text on the screen', async (seed) => {
+    const terminal = opened();
+    const random = seededRandom(seed);
+    for (let count = 0; count < 150; count++) {
+      terminal.press(keys[random.between(0, keys.length - 1)] ?? '');
+      if (random.between(0, 3) === 0) terminal.resize(random.between(20, 200), random.between(5, 60));
+      if (random.between(0, 9) === 0) await new Promise((resolve) => setImmediate(resolve));
+    }
+    terminal.resize(90, 25);
+    await settle(terminal, seed);
+    const before = terminal.screen();
+    await redraw(terminal);
+    expect(terminal.screen()).toEqual(before);
+  });
 
   test.each([
     '\u001b[31m',

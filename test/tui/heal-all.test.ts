@@ -5,6 +5,7 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { faultCommandExample, faultItems, faultKinds } from '../../src/tui/screens/fault-panel.js';
 import { nodesOf, type RunFacts } from '../../src/tui/state/facts.js';
 import { a2, a3, a4, p0, p1 } from '../checker/trace-script.js';
+import { testSeeds } from '../seeds.js';
 import { FaultyRun } from './faulty-run.js';
 import { footerRows } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
@@ -217,7 +218,7 @@ async function breakCluster(preset: string, seed: number) {
 
 /** The limit within which the check of progress expects a dead node's work to be taken over. */
 const recoverySecondsMax = 90;
-const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 8 : 80 }, (_, index) => index + 1);
+const seeds = testSeeds(8);
 
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('after a random user has broken %s', (preset) => {
   test.each(seeds)(

@@ -13,9 +13,9 @@ import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { messageKeyText, sentCopiesOf } from '../../src/views/trace/step.js';
 import { isRoutineMessage } from '../../src/views/words/message-words.js';
 import { targets, visit } from '../sim/random-user.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { readLog } from './log-reader.js';
 
-const [partCount, seedsPerPart] = [process.env.PAXOS_TUI_LONG === undefined ? 1 : 25, 16];
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-log-users-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -116,8 +116,7 @@ async function checkLog(records: readonly TraceRecord[], seen: Set<string>): Pro
 
 /** They meet an empty list of decisions, equal refusals, a long pause of a node, and a resend after many losses. */
 const rareSeeds = [35, 83, 180, 267];
-const firstSeeds = Array.from({ length: partCount * seedsPerPart }, (_, index) => index + 1);
-const seeds = [...new Set([...firstSeeds, ...rareSeeds])];
+const seeds = [...testSeeds(16), ...rareSeeds];
 const seen = new Set<string>();
 
 test.each(seeds.filter((seed) => !targets[seed % targets.length]?.startsWith('examples/')))(
@@ -129,6 +128,6 @@ test.each(seeds.filter((seed) => !targets[seed % targets.length]?.startsWith('ex
   },
 );
 
-test('these users met repeated losses and resends', () => {
+test.skipIf(isFuzzing)('these users met repeated losses and resends', () => {
   expect([...seen].sort()).toEqual(['merged', 'resent']);
 });

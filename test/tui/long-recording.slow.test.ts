@@ -103,7 +103,7 @@ describe.each(presets)('a recording of %s, in its file and in memory', (preset) 
           expect(rowsOf(shelved)).toEqual(rowsOf(held));
         }
       }),
-      { numRuns: process.env.PAXOS_TUI_LONG === undefined ? 5 : 100 },
+      { numRuns: 5 },
     );
   });
 

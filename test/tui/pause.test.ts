@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { parseCommand } from '../../src/tui/keys/command-line.js';
 import { waitingMessages } from '../../src/tui/state/selected-message.js';
-import { isLong } from './picture/runs.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { factsOf, feedAt, feedOf, headerRows, press, stateAt, widthOf } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 
@@ -73,10 +73,10 @@ test.each(['run2', 'replicas', 'multicast'])(
   async (name) => {
     const keys = [...'ZZZXrs.,Ed', 'right', 'right', 'right', 'left', 'up', 'down', 'enter', 'backspace', 'esc', 'esc'];
     let pausedMoments = 0;
-    for (let seed = 1; seed <= (isLong ? 20 : 2); seed++) {
+    for (const seed of testSeeds(2)) {
       const { records, type, pass, header } = await openDashboard(name, seed);
       const random = seededRandom(seed);
-      for (let count = 0; count < (isLong ? 300 : 40); count++) {
+      for (let count = 0; count < (isFuzzing ? 300 : 40); count++) {
         await type(keys[random.between(0, keys.length - 1)] ?? 'Z');
         const latest = records.findLast((record) => record.kind === 'pause');
         const before = records.length;
@@ -92,6 +92,6 @@ test.each(['run2', 'replicas', 'multicast'])(
       }
       expect(feedOf(records).judge.verdict().violations, `seed ${seed}`).toEqual([]);
     }
-    expect(pausedMoments).toBeGreaterThan(0);
+    if (!isFuzzing) expect(pausedMoments).toBeGreaterThan(0);
   },
 );

@@ -31,6 +31,7 @@ import { RunScreen } from '../../src/tui/root.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
+import { isLong } from '../seeds.js';
 import { createWorldSession } from './world-session.js';
 
 export async function presetNamed(name: string): Promise<Preset> {
@@ -223,11 +224,10 @@ export const helpRows = (offset: number, columns: number, rows: number): readonl
 
 /**
  * Returns the screens that have too few or too many rows, or a row that is too wide. By default, the key sequences
- * rotate through the terminal sizes. With PAXOS_TUI_LONG, each sequence is drawn at every size.
+ * rotate through the terminal sizes. In `test:long`, each sequence is drawn at every size.
  */
 export function misfitsOf(feed: RecordFeed, selected: NodeId, keySequences: readonly (readonly string[])[]): unknown[] {
   const facts = factsOf(feed);
-  const isLong = process.env.PAXOS_TUI_LONG !== undefined;
   const heights = [10, 13, 18, 24, 48];
   const misfits: unknown[] = [];
   let turn = 0;

@@ -6,8 +6,8 @@ import { pick } from '../../src/sim/schedules/faults.js';
 import { headlineText } from '../../src/tui/picture/headline.js';
 import { selectionOf } from '../../src/tui/state/selected-message.js';
 import { nodeOf } from '../../src/tui/state/facts.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { paintedOf } from './picture/painted.js';
-import { isLong } from './picture/runs.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 type Dashboard = Awaited<ReturnType<typeof openDashboard>>;
@@ -55,7 +55,7 @@ const deeds: readonly (readonly string[])[] = [
 ];
 
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('a random user of %s', (name) => {
-  const seeds = Array.from({ length: isLong ? 10 : 1 }, (_, index) => index + 1);
+  const seeds = testSeeds(1);
 
   test.each(seeds)('gets the same frame after Right and Left, in a pause and in the past (seed %i)', async (seed) => {
     const dashboard = await openDashboard(name, seed, true);
@@ -71,7 +71,7 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('a random user o
       expect(frames.thereAgain, place).toBe(frames.there);
       return true;
     };
-    const turns = isLong ? 25 : 6;
+    const turns = isFuzzing ? 25 : 6;
     for (let turn = 0; turn < turns; turn++) {
       await type(...pick(random, deeds));
       while (store.state.overlay !== null) await type('esc');
@@ -85,7 +85,7 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('a random user o
     }
     for (let count = 0; count < 2 * turns; count++) await type('left');
     while (store.state.atEvent !== null && (await check()));
-    expect(stepCount).toBeGreaterThan(turns);
+    if (!isFuzzing) expect(stepCount).toBeGreaterThan(turns);
   });
 });
 

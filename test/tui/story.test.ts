@@ -9,8 +9,8 @@ import { endRecordOf } from '../../src/sim/scenario/verdict.js';
 import type { OpenTargetResult } from '../../src/tui/commands/content.js';
 import { openAtViolation } from '../../src/tui/state/guide.js';
 import { initialState, transitionTo } from '../../src/tui/state/state.js';
+import { isLong } from '../seeds.js';
 import { installation, showGuided, showRecords } from './guided-run.js';
-import { isLong } from './picture/runs.js';
 import { factsOf, feedOf, press, presetPlace, widthOf } from './scene.js';
 
 async function guided(opening: Promise<OpenTargetResult>, columns = 80, rows = 24) {

@@ -12,7 +12,7 @@ import type { ClusterView, NodeView } from '../../src/views/trace/node-view.js';
 import { nodeOf } from '../../src/tui/state/facts.js';
 import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
-import { isLong } from './picture/runs.js';
+import { testSeeds } from '../seeds.js';
 import { footerRows, presetPlace, presetWith, widthOf } from './scene.js';
 
 const entries = presetsWithTries.map((preset) => ({
@@ -267,7 +267,7 @@ describe.each(presetsWithTries)('$name', ({ name, tryPlan: { things } }) => {
     expect(things.filter(({ text }) => widthOf(` Try 1/9 ${text}`) > 80)).toEqual([]);
   });
 
-  test.each(isLong ? [1, 2, 3, 4, 5] : [2])('following them ticks one after the other (seed %i)', async (seed) => {
+  test.each(testSeeds([2]))('following them ticks one after the other (seed %i)', async (seed) => {
     const { store } = await follow(steps.length, seed);
     expect(store.facts.verdict.state).toBe('holds');
   });

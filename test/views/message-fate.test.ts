@@ -6,7 +6,8 @@ import { copiesOf, fateAfter, type FateEvent, fateOfSent } from '../../src/views
 import { createMessagesView, type MessageState } from '../../src/views/trace/messages.js';
 import { messageKeyText } from '../../src/views/trace/step.js';
 import { isRoutineMessage } from '../../src/views/words/message-words.js';
-import { isLong, recordsOf } from '../tui/picture/runs.js';
+import { recordsOf } from '../tui/picture/runs.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 
 test.each<[events: readonly FateEvent[], copies: number, end: string | null]>([
   [['delayed'], 1, null],
@@ -35,7 +36,7 @@ test.each(['run2', 'run3', 'replicas', 'multicast'])(
   { tags: 'slow' },
   async (preset) => {
     const seen = new Set<string>();
-    for (let seed = 1; seed <= (isLong ? 100 : 4); seed++) {
+    for (const seed of testSeeds(4)) {
       const cluster = createClusterView(new Activity());
       const list = createMessagesView(100_000);
       const records = await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' });
@@ -57,6 +58,6 @@ test.each(['run2', 'run3', 'replicas', 'multicast'])(
         expect(disagreeing, `seed ${seed}, record ${index}`).toEqual([]);
       }
     }
-    expect([...seen]).toEqual(expect.arrayContaining(['flying', 'lost']));
+    if (!isFuzzing) expect([...seen]).toEqual(expect.arrayContaining(['flying', 'lost']));
   },
 );

@@ -39,6 +39,6 @@ test('the index finds the same message as a linear search, until the message is 
       }
       expect(index.find({ from: 7 as NodeId, incarnation: 1, step: 0, part: 4e9 })).toBeUndefined();
     }),
-    { numRuns: 200, seed: 1 },
+    { numRuns: 200 },
   );
 });

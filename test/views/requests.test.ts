@@ -259,7 +259,7 @@ test.each(['log', 'broadcast', 'decrees'] as const)(
       expect(Math.min(own.answered, answered - own.answered)).toBeGreaterThanOrEqual(0);
       expect(account.oldestWaiting() === null).toBe(waiting === 0);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    fc.assert(property, { numRuns: 300 });
   },
 );
 

@@ -13,9 +13,7 @@ import {
   shortestCounterexample,
   counterexampleSummary,
 } from '../../../src/guests/check/register-checker.js';
-
-/** The long test run multiplies the number of random histories by this factor. */
-const times = process.env.PAXOS_TUI_LONG === undefined ? 1 : 20;
+import { testSeed } from '../../seeds.js';
 
 const label = (node: NodeId): string => `c${node}`;
 
@@ -150,38 +148,38 @@ describe('other histories are reported with their shortest counterexample', () =
 });
 
 test('judgeRegister() agrees with trying all orders, on small random histories', { tags: 'slow' }, () => {
-  const random = seededRandom(7);
+  const random = seededRandom(testSeed(7));
   const counts = { fits: 0, not: 0 };
-  for (let round = 0; round < 2_000 * times; round++) {
+  for (let round = 0; round < 2_000; round++) {
     const history = drawHistory(() => random.next());
     const isFitting = hasOrder(history, '');
     expect(judgeRegister(history) === 'fits', JSON.stringify(history)).toBe(isFitting);
     counts[isFitting ? 'fits' : 'not']++;
   }
-  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(200 * times);
+  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(200);
 });
 
 test('checkLinearizable() agrees with trying all orders, on histories with unique values and pending writes', {
   tags: 'slow',
 }, () => {
-  const random = seededRandom(8);
+  const random = seededRandom(testSeed(8));
   const counts = { fits: 0, not: 0 };
-  for (let round = 0; round < 8_000 * times; round++) {
+  for (let round = 0; round < 8_000; round++) {
     const history = drawDistinct((most) => random.between(0, most));
     const isFitting = hasOrder(history, '');
     const found = checkLinearizable(history);
     expect(found, JSON.stringify(history)).toBe(isFitting);
     counts[isFitting ? 'fits' : 'not']++;
   }
-  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(800 * times);
+  expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(800);
 });
 
 test('pruning a history with relevantAccesses() does not change the verdict on later operations', {
   tags: 'slow',
 }, () => {
-  const random = seededRandom(9);
+  const random = seededRandom(testSeed(9));
   const counts = { fits: 0, not: 0, shorter: 0 };
-  for (let round = 0; round < 3_000 * times; round++) {
+  for (let round = 0; round < 3_000; round++) {
     const history = drawLong((most) => random.between(0, most));
     const now = 400 + random.between(0, 2_000);
     const endOf = ({ operation }: Access): number => operation.completion?.index ?? Number.POSITIVE_INFINITY;
@@ -195,7 +193,7 @@ test('pruning a history with relevantAccesses() does not change the verdict on l
     expect(judgeRegister([...relevant, ...later]) === 'fits', JSON.stringify(history)).toBe(isFitting);
     counts[isFitting ? 'fits' : 'not']++;
   }
-  expect(Math.min(counts.fits, counts.not, counts.shorter)).toBeGreaterThan(150 * times);
+  expect(Math.min(counts.fits, counts.not, counts.shorter)).toBeGreaterThan(150);
 });
 
 test('relevantAccesses() keeps only two operations of a long sequential history', () => {

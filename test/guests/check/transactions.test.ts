@@ -7,6 +7,7 @@ import { TransactionChecker } from '../../../src/guests/check/transactions.js';
 import { type Random, seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import { type ConsistencyModel, consistencyModels } from '../../../src/schema/hosted-settings.js';
+import { isFuzzing, testSeed } from '../../seeds.js';
 
 type Step = readonly [kind: 'r' | 'append' | 'w', key: number, value: number | null | readonly number[]];
 type Transaction = {
@@ -186,8 +187,6 @@ const isAllRead = (history: readonly Transaction[]): boolean => {
   const seen = new Set(done.flatMap(([kind, , value]) => (kind === 'r' ? seenBy(value) : [])));
   return done.every(([kind, , value]) => kind === 'r' || seen.has(value as number));
 };
-
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 
 test('reading 0 from a missing key is a violation, and the message says to return null', () => {
   const reading = (value: number | null): Transaction => ({
@@ -382,9 +381,9 @@ describe.each([
     '%s: no false alarm, and nothing is missed in lists that were read in full',
     { tags: 'slow' },
     (model) => {
-      const random = seededRandom(11);
+      const random = seededRandom(testSeed(11));
       const counts = { possible: 0, violated: 0, missed: 0 };
-      const rounds = isLong ? 20_000 : 1_500;
+      const rounds = 1_500;
       for (let round = 0; round < rounds; round++) {
         const history = randomHistory(random, hasLists);
         const [violation] = violationsOf(history, model, hasLists);
@@ -401,11 +400,11 @@ describe.each([
           expect(hasLists && isAllRead(history), context).toBe(false);
         }
       }
-      expect(counts.possible).toBeGreaterThan(rounds / 2);
+      if (!isFuzzing) expect(counts.possible).toBeGreaterThan(rounds / 2);
       // Registers never show a dirty write.
       const canShow = hasLists || model !== 'read-uncommitted';
-      expect(counts.violated > rounds / 100).toBe(canShow);
-      expect(counts.missed).toBeLessThan(rounds / 100);
+      if (!isFuzzing) expect(counts.violated > rounds / 100).toBe(canShow);
+      if (!isFuzzing) expect(counts.missed).toBeLessThan(rounds / 100);
     },
   );
 });

@@ -6,12 +6,13 @@ import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { hasPassed, runCourseChecks, parseValueFile } from '../../../src/guests/check/course/checks.js';
 import { until } from '../../waiting.js';
+import { isLong } from '../../seeds.js';
 import { type Network, openBridge } from './network.js';
 import { complaintsOf, openBench, type Role } from './program.js';
 import { drawValues } from './scenarios.js';
 import { lacksUnless } from '../../needs.js';
 
-const count = process.env.PAXOS_TUI_LONG === undefined ? 200 : 5_000;
+const count = isLong ? 5_000 : 200;
 const bridge = await openBridge(3);
 afterAll(() => bridge?.close());
 

@@ -1,19 +1,19 @@
 /**
  * The scenarios of the course's harness with real processes, each in its own network. Normally three run in parallel,
- * with short pauses and 100 values for each client. With PAXOS_TUI_LONG=1, all five scenarios run one after another,
+ * with short pauses and 100 values for each client. In `test:long`, all five scenarios run one after another,
  * with the harness's own pauses and 1,000 values.
  */
 import { describe, expect, test } from 'vitest';
+import { isLong } from '../../seeds.js';
 import { openNamespace, ownLoopback } from './network.js';
 import { ownPauses, type Pauses, play, type Scenario, scenarios } from './scenarios.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const count = isLong ? 1_000 : 100;
 /** Short pauses, but more time to learn than the course's harness allows: other tests may keep the machine busy. */
 const shortPauses: Pauses = {
   shortMs: 150,
   longMs: 500,
-  learnMs: process.env.PAXOS_TUI_LONG === undefined ? 60_000 : 300_000,
+  learnMs: isLong ? 300_000 : 60_000,
 };
 const hopeless: Pauses = { ...shortPauses, learnMs: 1_000 };
 

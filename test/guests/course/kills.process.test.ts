@@ -12,11 +12,11 @@ import {
   type ValueFile,
 } from '../../../src/guests/check/course/checks.js';
 import { until } from '../../waiting.js';
+import { isLong } from '../../seeds.js';
 import { openNamespace, ownLoopback } from './network.js';
 import { type Bench, complaintsOf, openBench, type Started } from './program.js';
 import { drawValues } from './scenarios.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 /** Number of values that each client submits between two kills. */
 const burst = isLong ? 2_000 : 250;
 

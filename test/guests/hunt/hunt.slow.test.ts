@@ -1,5 +1,5 @@
 /**
- * `paxos-tui hunt` on Paxos prototypes with one bug each, and the schedules that reveal the bugs. PAXOS_TUI_LONG=1
+ * `paxos-tui hunt` on Paxos prototypes with one bug each, and the schedules that reveal the bugs. `test:long`
  * covers every bug, adds a log and programs with heartbeats, and searches the correct prototype for a minute.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,13 +10,13 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { shellQuoted } from '../../../src/views/words/words.js';
 import { mainPath, run, start } from '../../cli/program.js';
 import { until } from '../../waiting.js';
+import { isLong } from '../../seeds.js';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const hunt = (bin: string, ...words: string[]) => run('hunt', '--bin', fixture(bin), ...words);
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-hunt-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const bugs = ['forgets-promise', 'counts-twice', 'own-value', 'old-ballot'];
 
 /** Hunts for the bug, and returns the number of deliveries in the shortest failing schedule. */

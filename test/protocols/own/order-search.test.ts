@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '../../../src/faults/random.js';
 import type { ProtocolModel } from '../../../src/library/paxos-tui.js';
 import type { ProtocolFinding } from '../../../src/schema/protocol-finding.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { type Event, judgeOf, stepOf } from './answer-events.js';
 
 type State = { [name: string]: number };
@@ -127,14 +128,14 @@ function hasOrder(model: ProtocolModel<State, string>, events: readonly Event[])
   return goesOn(model.create(), all);
 }
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 150 : 20_000;
+const seeds = 150;
 
 test.each(Object.entries<Service>(services))(
   'a %s is accused exactly when no order is left',
   { tags: 'slow' },
   (_, service) => {
     const counts = { right: 0, wrong: 0 };
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of testSeeds(seeds)) {
       const random = seededRandom(seed);
       const shape = { clients: random.between(1, 5), requests: 8, stuckPercent: 10, sentPercent: 50, lateMsMax: 8 };
       const events = historyOf(service, random, shape).map((event): Event => {
@@ -159,8 +160,8 @@ test.each(Object.entries<Service>(services))(
       const allowed = [-1, 0, 1, 2, 3, 4, 5, 6, 7, 8].filter((answer) => hasOrder(service.model, withAnswer(answer)));
       expect(finding.allowed, `seed ${seed}`).toEqual(allowed.slice(0, 5).map(String));
     }
-    expect(counts.right).toBeGreaterThan(seeds / 5);
-    expect(counts.wrong).toBeGreaterThan(seeds / 5);
+    if (!isFuzzing) expect(counts.right).toBeGreaterThan(seeds / 5);
+    if (!isFuzzing) expect(counts.wrong).toBeGreaterThan(seeds / 5);
   },
 );
 

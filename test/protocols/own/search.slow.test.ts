@@ -16,9 +16,9 @@ import { firstDifference, isFailure, runInMode, shrinkFailure } from '../../../s
 import { finishShrinking } from '../../../src/protocols/own/lab/shrink.js';
 import { requireUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
+import { isLong, testSeed } from '../../seeds.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -64,7 +64,7 @@ test.each<[string, Protocol]>([
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
 ])('the search finds nothing in %s', (_name, protocol) => {
-  const { verdict, expectation } = simulate({ protocol, seeds: isLong ? 2_000 : 5 });
+  const { verdict, expectation } = simulate({ protocol, seeds: `${testSeed()}..${testSeed(5)}` });
   expect([verdict.text, expectation.holds]).toEqual(['no property was violated', true]);
 });
 

@@ -10,9 +10,10 @@ import type { ProtocolRun } from '../../../src/protocols/own/lab/run-protocol.js
 import { runInMode, searchModes } from '../../../src/protocols/own/lab/search.js';
 import type { ProtocolRunMode } from '../../../src/sim/seeds/run-seed.js';
 import { watchdog } from '../../../src/system/watchdog.js';
+import { testSeeds } from '../../seeds.js';
 import multiPaxos, { stalling } from './multi-paxos.mjs';
 
-const seedCount = process.env.PAXOS_TUI_LONG === undefined ? 3 : 60;
+const seedCount = 3;
 
 const withoutStates = ({ records, verdict, outcome, obstacles, states, warnings, cutOffReason }: ProtocolRun) => ({
   ...{ outcome, obstacles, warnings, cutOffReason },
@@ -33,7 +34,7 @@ function runBothWays(protocol: object, seed: number, mode: ProtocolRunMode, give
 }
 
 test.each(Object.entries({ paxos, raft, multiPaxos, stalling }))('%s', { tags: 'slow' }, (_, protocol) => {
-  for (let seed = 1; seed <= seedCount; seed++) for (const mode of searchModes) runBothWays(protocol, seed, mode);
+  for (const seed of testSeeds(seedCount)) for (const mode of searchModes) runBothWays(protocol, seed, mode);
 });
 
 const oneNode = (node: () => object) => ({ paxosTuiFormat: 2, nodes: 1, goal: () => false, create: node });

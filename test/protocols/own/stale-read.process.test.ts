@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { removeTemporaryFolders, start } from '../../cli/program.js';
+import { isLong } from '../../seeds.js';
 import { primaryBackupText } from './primary-backup.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
@@ -18,7 +19,7 @@ async function run(words: string): Promise<readonly [code: number | null, output
   return [code, program.stdout() + program.stderr()];
 }
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? '72..79' : '1..1000';
+const seeds = isLong ? '1..1000' : '72..79';
 
 test.each<[string, object]>([
   ['udp', {}],

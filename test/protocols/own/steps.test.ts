@@ -19,11 +19,11 @@ import { typeOf } from '../../../src/protocols/own/lab/steps.js';
 import { takeSteps } from '../../../src/protocols/own/lab/take-steps.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { catchWarnings } from '../../caught-warnings.js';
+import { isFuzzing, isLong, testSeed, testSeeds } from '../../seeds.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
 import { synodBugs, writeSynod } from './broken-synod.js';
 import { lateSave, lock, mute, reusedBallot } from './mendable.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -81,7 +81,7 @@ describe('from a search to its fix', () => {
     const steps = saved(simulate({ protocol: buggy, seeds }));
     const agreement = [{ property: 'agreement' }];
     expect(simulate({ protocol: buggy, steps, seeds: '3..3' }).verdict.violations).toMatchObject(agreement);
-    expect(simulate({ protocol: correct, steps, seeds: isLong ? 1_000 : 2 }).verdict.holds).toBe(true);
+    expect(simulate({ protocol: correct, steps, seeds: `${testSeed()}..${testSeed(2)}` }).verdict.holds).toBe(true);
     if (seedsOfHalf === undefined) return;
     const protocol = writeSynod(folder, bug, 'halfFixed');
     expect(simulate({ protocol, steps }).verdict.violations).toEqual([]);
@@ -97,7 +97,7 @@ test.each([
   { tags: 'slow' },
   (_name, protocol, seeds) => {
     let failures = 0;
-    for (let seed = 1; seed <= (isLong ? 500 : seeds); seed++)
+    for (const seed of testSeeds(seeds))
       for (const mode of searchModes) {
         const setup = setupOf(protocol, seed);
         const run = runInMode(setup, mode, noFaults);
@@ -112,7 +112,7 @@ test.each([
           expect([...numbers.values()], `${mode} ${seed}`).toEqual([...stepNumbersOf(recorded.records).values()]);
         }
       }
-    expect(failures).toBeGreaterThan(0);
+    if (!isFuzzing) expect(failures).toBeGreaterThan(0);
   },
 );
 
@@ -363,7 +363,7 @@ describe('the first difference', () => {
   });
 
   test('unchanged code has none under random faults', { tags: 'slow' }, () => {
-    for (let seed = 1; seed <= (isLong ? 200 : 4); seed++) {
+    for (const seed of testSeeds(4)) {
       const run = runInMode(setupOf(raft as Protocol, seed), 'swarm', noFaults);
       expect(takenAgain(raft as Protocol, run).changes, `seed ${seed}`).toEqual([]);
     }

@@ -4,9 +4,9 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import { allBrokenVersions, brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { scenarioText } from '../../../src/sim/shrink/script.js';
+import { isLong } from '../../seeds.js';
 import { isSearchedFor, killOf, runExhibit, shrinkExhibit } from './kills.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const seedsMax = 2000;
 
 test('a search counts the seeds up to the first that fails, and finds nothing in fewer', () => {

@@ -14,11 +14,11 @@ import { type ShrunkSeed, shrinkSeed } from '../../../src/sim/shrink/shrink.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { runPreset, runWithRandomFaults } from '../../../src/sim/seeds/run-seed.js';
 import { roleWords } from '../../../src/sim/shrink/smaller-cluster.js';
+import { isLong } from '../../seeds.js';
 import { forgetsOnRestart, ignoresItsPromise, learnsFromOneVote, type MachineFactory } from '../broken-machines.js';
 import { presetNamed, verdictAlone } from '../judged.js';
 
 const commandsMax = 40;
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 function shrink(preset: Preset, seed: number, broken: MachineFactory): ShrunkSeed | null {
   const outcome = shrinkSeed({ preset, seed, createMachine: broken }, (options) =>

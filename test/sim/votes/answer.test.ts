@@ -13,9 +13,8 @@ import { answerParagraphs } from '../../../src/sim/votes/answer-words.js';
 import { playVotes } from '../../../src/sim/votes/run.js';
 import { deliverMessage, loseMessage } from '../../../src/sim/world/manual-world.js';
 import { type AcceptorStates, parseVotes, splitVotesLine, type Vote } from '../../../src/views/words/typed-votes.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { searchBallots, searchMessages, stateKey } from './slow-searches.js';
-
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 function statesOf(line: string): AcceptorStates {
   const parsed = parseVotes(splitVotesLine(line));
@@ -160,7 +159,7 @@ describe('with three values, random states get the verdict of a search without r
     [5, 6, 20],
     [7, 4, 2],
   ])('%i acceptors, ballots up to %i', (count, ballotMax, seeds) => {
-    for (let seed = 1; seed <= seeds * (isLong ? 20 : 1); seed++) {
+    for (const seed of testSeeds(seeds)) {
       const given = randomStates(seededRandom(seed), count, ballotMax);
       const answer = answerTo(given);
       expect(verdictOf(answer), `seed ${seed}`).toEqual(searchBallots(given, ['x', 'y', 'z']));
@@ -171,7 +170,7 @@ describe('with three values, random states get the verdict of a search without r
 
 test('the blockers that an answer names meet every quorum, and have other values', () => {
   let attemptCount = 0;
-  for (let seed = 1; seed <= (isLong ? 20_000 : 600); seed++) {
+  for (const seed of testSeeds(600)) {
     const random = seededRandom(seed);
     const given = randomStates(random, random.between(3, 5), 9);
     const answer = answerTo(given);
@@ -191,7 +190,7 @@ test('the blockers that an answer names meet every quorum, and have other values
       }
     }
   }
-  expect(attemptCount).toBeGreaterThan(5);
+  if (!isFuzzing) expect(attemptCount).toBeGreaterThan(5);
 });
 
 /** Lets the real nodes duel over a network that loses and reorders messages. */
@@ -243,7 +242,7 @@ describe('the final state of a random run is reachable, by a run that ends in ex
 
   test('an example', () => expectReachable(5, 1));
 
-  const firstSeeds = Array.from({ length: isLong ? 100 : 2 }, (_, place) => 10 * place + 1);
+  const firstSeeds = testSeeds([1, 11]);
   test.for(firstSeeds.flatMap((first) => [5, 7].map((count) => ({ count, first }))))(
     '$count acceptors, ten seeds from $first',
     { tags: 'slow' },

@@ -13,8 +13,8 @@ import { mainPath, type Program, run, start } from '../../cli/program.js';
 import { freeUdpPort } from '../../free-port.js';
 import { runHere } from '../../cli/run-here.js';
 import { lacks, lacksUnless } from '../../needs.js';
+import { isLong } from '../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const counts = isLong ? [3, 5] : [3];
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 const file = (name: string): string => path.join(folder, name);

@@ -1,6 +1,6 @@
 /**
  * Runs five chat replicas on five hosts (network namespaces), once for each entry of `settings`. Despite the failures,
- * every message must be answered, and all running replicas must have the same chat. The test needs PAXOS_TUI_LONG=1 and
+ * every message must be answered, and all running replicas must have the same chat. The test needs `test:long` and
  * root.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,8 +10,8 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { openBridge } from '../../guests/course/network.js';
 import { mainPath, type Program, run, start } from '../../cli/program.js';
 import { lacksUnless } from '../../needs.js';
+import { isLong } from '../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const count = 5;
 const bridge = isLong ? await openBridge(count) : null;
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));

@@ -24,6 +24,7 @@ import {
 import { homeItemAt, homePainter } from '../../../src/tui/screens/home.js';
 import { adjacentTarget } from '../../../src/tui/keys/run-keys.js';
 import { stylePattern, widthOf } from '../../../src/tui/terminal/width.js';
+import { isLong } from '../../seeds.js';
 
 const presets = await listPresets('presets');
 const sketches = await sketchPresets(presets, { presetsFolder: 'presets' });
@@ -52,7 +53,7 @@ describe('the screen', () => {
     [100, 27],
     [160, 47],
   ])('at %i x %i is filled exactly, and the selected line is always visible', (columns, rows) => {
-    const step = process.env.PAXOS_TUI_LONG === undefined ? 5 : 1;
+    const step = isLong ? 1 : 5;
     const entries = home.entries.filter((_, index) => index % step === 0).map((entry) => withChosenEntry(home, entry));
     const folder = moveChosenEntry(home, 'end', 1);
     for (const shown of [...entries, folder, withHomeFilter(home, 'leader')]) {

@@ -7,9 +7,10 @@ import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { logWindow } from '../../../src/tui/picture/paint-log.js';
 import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { findStep } from '../../../src/tui/state/tour.js';
+import { testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, stateAt } from '../scene.js';
 import { type Painted, paintedOf, textOf } from './painted.js';
-import { isLong, load, momentOf, recordsOf } from './runs.js';
+import { load, momentOf, recordsOf } from './runs.js';
 
 /** Each cell of the first row, with the number that stands over it. */
 function readCells({ picture, arrangement: { log, cards }, rows }: Painted) {
@@ -57,11 +58,11 @@ describe.each([
     const feed = feedOf(await recordsOf(preset, { seed, untilMs: 12_000, overrides, requests }));
     const random = seededRandom(seed);
     const { total } = feed.timeline;
-    return range(1, isLong ? 6 : 2).map(() => momentOf(feed, random.between(total >> 1, total)).facts);
+    return range(1, 2).map(() => momentOf(feed, random.between(total >> 1, total)).facts);
   };
 
   test('slots are numbered, and none goes as the window grows from 80x24', async () => {
-    for (const seed of range(1, isLong ? 10 : 1)) {
+    for (const seed of testSeeds(1)) {
       const random = seededRandom(seed);
       for (const facts of await momentsOf(seed)) {
         const [columns, rows] = [random.between(80, 200), random.between(24, 60)];

@@ -12,9 +12,10 @@ import { pictureOf } from '../../../src/protocols/pictures.js';
 import { Store } from '../../../src/tui/store.js';
 import { asciiRow } from '../../../src/tui/terminal/screen.js';
 import type { RecordFeed } from '../../../src/timeline/feed.js';
+import { isFuzzing, testSeed } from '../../seeds.js';
 import { factsOf, feedOf, framedScreenOf, stateAt, widthOf } from '../scene.js';
 import { paintedOf } from './painted.js';
-import { isLong, momentOf, recordsOf } from './runs.js';
+import { momentOf, recordsOf } from './runs.js';
 
 type Plan = Parameters<typeof recordsOf>[1];
 
@@ -172,11 +173,11 @@ test.each([
   const feed = feedOf(
     await recordsOf(preset, { untilMs: overrides.length > 0 ? 600 : 12_000, overrides, requests: 'random' }),
   );
-  const random = seededRandom(1);
+  const random = seededRandom(testSeed(1));
   const { facts } = momentOf(feed, Math.floor(feed.timeline.total * 0.8));
   const picture = pictureOf(facts);
   expect(arrange(picture, 78, 13)).not.toBeNull();
-  for (let count = 0; count < (isLong ? 3_000 : 40); count++) {
+  for (let count = 0; count < 40; count++) {
     const [width, height] = [
       random.between(38, count % 2 === 0 ? 100 : 298),
       random.between(3, count % 3 === 0 ? 70 : 16),
@@ -248,9 +249,9 @@ test.each(['run2', 'replicas', 'multicast'])(
   async (preset) => {
     const feed = feedOf(await recordsOf(preset, { untilMs: 12_000, requests: 'random' }));
     const store = open(feed, 80, 24);
-    const random = seededRandom(2);
+    const random = seededRandom(testSeed(2));
     const keys = [...'0001235jk,.{}EGg', 'up', 'down', 'left', 'right', 'tab'];
-    for (let count = 0; count < (isLong ? 2_000 : 25); count++) {
+    for (let count = 0; count < (isFuzzing ? 200 : 25); count++) {
       press(store, keys[random.between(0, keys.length - 1)] ?? '0');
       store.handleKeyPresses([{ type: 'mouse', mouseAction: 'wheel-down', column: 5, row: random.between(0, 30) }]);
       if (count % 3 === 0)

@@ -23,8 +23,9 @@ import { newestStepOf } from '../../../src/views/sentences/news-phrases.js';
 import { StepFinder } from '../../../src/views/trace/steps.js';
 import { briefBatchWords } from '../../../src/views/words/log-words.js';
 import { plainResult } from '../../../src/views/words/recorded-words.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, headline, stateAt, steppedTo } from '../scene.js';
-import { isLong, recordsOf } from './runs.js';
+import { recordsOf } from './runs.js';
 
 function factsAt(feed: RecordFeed, event: number): RunFacts {
   const shown = new PastView(feed).shownState(stateAt(80, 24, { atEvent: event }), false);
@@ -111,10 +112,10 @@ const sizes = [
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('under a random user of %s', (preset) => {
   test('the state is that of the checker, and the values are those of the step', { tags: 'slow' }, async () => {
     const seen = { words: new Set<string>(), values: 0 };
-    for (const seed of isLong ? [1, 2, 3, 4, 5, 6] : [3]) {
-      const untilMs = isLong ? 40_000 : preset.startsWith('run') ? 14_000 : 28_000;
+    for (const seed of testSeeds([3])) {
+      const untilMs = isFuzzing ? 40_000 : preset.startsWith('run') ? 14_000 : 28_000;
       const all = await recordsOf(preset, { seed, untilMs, requests: 'random' });
-      const records = all.slice(0, isLong ? 3_000 : 900);
+      const records = all.slice(0, isFuzzing ? 3_000 : 900);
       const past = feedOf(records);
       const live = feedOf([]);
       let [before, changes] = ['', 0];
@@ -127,7 +128,7 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('under a random 
         const now = `${stateText} ${sentence.map(({ text }) => text).join('')}`;
         const isNewState = !before.startsWith(`${stateText} `);
         const isFirstValue = seen.values === 0 && sentence.some(({ isValue }) => isValue);
-        const isSample = now !== before && (isLong || isNewState || isFirstValue || ++changes % 6 === 0);
+        const isSample = now !== before && (isFuzzing || isNewState || isFirstValue || ++changes % 6 === 0);
         before = now;
         if (!isSample) continue;
         const event = index + 1;
@@ -150,8 +151,8 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('under a random 
         seen.values += sentence.filter(({ isValue }) => isValue).length;
       }
     }
-    expect(seen.values).toBeGreaterThan(0);
-    if (preset === 'run3') expect([...seen.words].sort()).toEqual(['CHOSEN', 'DECIDED', 'OPEN']);
+    if (!isFuzzing) expect(seen.values).toBeGreaterThan(0);
+    if (preset === 'run3' && !isFuzzing) expect([...seen.words].sort()).toEqual(['CHOSEN', 'DECIDED', 'OPEN']);
   });
 });
 

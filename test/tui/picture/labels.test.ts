@@ -10,9 +10,10 @@ import type { Route } from '../../../src/tui/picture/routes.js';
 import { ValuesInSight } from '../../../src/tui/picture/values.js';
 import { nodeLabelIn } from '../../../src/tui/state/facts.js';
 import { messageName } from '../../../src/views/words/message-words.js';
+import { isFuzzing, isLong, testSeeds } from '../../seeds.js';
 import { feedOf } from '../scene.js';
 import { type Painted, paintedOf, readMessages, textOf } from './painted.js';
-import { isLong, load, momentOf, recordsOf } from './runs.js';
+import { load, momentOf, recordsOf } from './runs.js';
 
 type Moment = ReturnType<typeof momentOf>;
 
@@ -42,7 +43,7 @@ test.each(['run2', 'run3', 'replicas', 'multicast'])(
   'in %s, each label has a whole verb from 80x24 on, and below that none is cut without an ellipsis',
   async (preset) => {
     let labelCount = 0;
-    for (let seed = 1; seed <= (isLong ? 40 : 1); seed++) {
+    for (const seed of testSeeds(1)) {
       const feed = feedOf(await recordsOf(preset, { seed, untilMs: 16_000, requests: 'random' }));
       const random = seededRandom(seed);
       for (let count = 0; count < 30; count++) {
@@ -59,7 +60,7 @@ test.each(['run2', 'run3', 'replicas', 'multicast'])(
         }
       }
     }
-    expect(labelCount).toBeGreaterThan(30);
+    if (!isFuzzing) expect(labelCount).toBeGreaterThan(30);
   },
 );
 

@@ -4,9 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { feedOf } from '../scene.js';
 import { type Painted, paintedOf, readMessages, textOf } from './painted.js';
-import { isLong, momentOf, recordsOf, shippedScenarios } from './runs.js';
+import { momentOf, recordsOf, shippedScenarios } from './runs.js';
 import { untruths } from './untruths.js';
 
 const sizes = [
@@ -19,7 +20,7 @@ test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
   'each path in %s joins sender and receiver',
   async (preset) => {
     const seen = new Set<string>();
-    const seeds = Array.from({ length: isLong ? 100 : 3 }, (_, index) => index + 1);
+    const seeds = testSeeds(3);
     // With seed 16, a client's wire meets the network where a wall stops another message.
     for (const seed of preset === 'replicas' ? [16, ...seeds] : seeds) {
       const feed = feedOf(await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' }));
@@ -33,6 +34,7 @@ test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
         }
       }
     }
+    if (isFuzzing) return;
     expect([...seen]).toEqual(
       expect.arrayContaining(preset === 'run' ? ['one'] : ['one', 'several', 'lost', 'at a wall']),
     );

@@ -10,9 +10,10 @@ import { nodesOf, type RunFacts } from '../../../src/tui/state/facts.js';
 import { asciiRow } from '../../../src/tui/terminal/screen.js';
 import { ballotText } from '../../../src/views/cluster/node-cells.js';
 import type { NodeView } from '../../../src/views/trace/node-view.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, stateAt } from '../scene.js';
 import { type Painted, paintedOf, textOf } from './painted.js';
-import { isLong, momentOf, recordsOf } from './runs.js';
+import { momentOf, recordsOf } from './runs.js';
 
 /** What 80x24, 120x36 and 160x48 leave to the picture. */
 const sizes = [
@@ -101,7 +102,7 @@ test.each([
   ['replicas', ['dead', 'promise', 'leader', 'ballot']],
 ])('no card of %s lacks a fact of rank 1 or 2, live or in the past', async (preset, kinds) => {
   const seen = new Set<string>();
-  for (let seed = 1; seed <= (isLong ? 100 : 4); seed++) {
+  for (const seed of testSeeds(4)) {
     const records = await recordsOf(preset, { seed, untilMs: 24_000, requests: 'random' });
     const feed = feedOf(records);
     const random = seededRandom(seed);
@@ -113,7 +114,7 @@ test.each([
         expect.soft(lacks(painted, facts, until, seen), `seed ${seed}\n${textOf(painted)}\n`).toEqual([]);
       }
   }
-  expect([...seen]).toEqual(expect.arrayContaining(kinds));
+  if (!isFuzzing) expect([...seen]).toEqual(expect.arrayContaining(kinds));
 });
 
 test('no card moves while a run goes on', async () => {

@@ -20,9 +20,8 @@ import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { fateEventOf, fateOfSent } from '../../../src/views/trace/message-fate.js';
 import type { MessageView } from '../../../src/views/trace/messages.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
+import { isLong } from '../../seeds.js';
 import { factsOf, feedOf, stateAt } from '../scene.js';
-
-export const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 
 /** What the key `b` asks for. */
 export const load: WorldRequest = {

@@ -9,9 +9,10 @@ import type { Session, SessionRequest } from '../../../src/schema/session.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { headlineOf, headlineSpans } from '../../../src/tui/picture/headline.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, headerRows, headline, presetNamed, stateAt } from '../scene.js';
 import { openDashboard } from '../simulated-dashboard.js';
-import { isLong, load, momentOf, recordsOf } from './runs.js';
+import { load, momentOf, recordsOf } from './runs.js';
 
 const presets = ['run', 'run2', 'run3', 'replicas', 'multicast'];
 const kill = (node: number) => ({ type: 'kill', node: nodeId(node) }) as const;
@@ -123,7 +124,7 @@ async function openWithSession(preset: string, seed: number) {
 }
 
 describe.each(presets)('through the store, in %s', { tags: 'slow' }, (preset) => {
-  const seeds = Array.from({ length: isLong ? 40 : 2 }, (_, index) => index + 1);
+  const seeds = testSeeds(2);
 
   test('the badge is amber whenever a quorum has been missing for 1.5 s', async () => {
     let samples = 0;
@@ -148,7 +149,7 @@ describe.each(presets)('through the store, in %s', { tags: 'slow' }, (preset) =>
       ];
       let missingMs = 0;
       for (let tick = 0; tick < 120; tick++) {
-        if (tick > seed * 3 && random.between(0, 3) === 0) await ask(pick(random, deeds)());
+        if (tick > (seed % 40) * 3 && random.between(0, 3) === 0) await ask(pick(random, deeds)());
         await pass(300);
         missingMs = isQuorumMissing(records, voters) ? missingMs + 300 : 0;
         const { cluster } = store.facts;
@@ -158,7 +159,7 @@ describe.each(presets)('through the store, in %s', { tags: 'slow' }, (preset) =>
         expect(chip?.look, `seed ${seed}: ${headline(store.facts)}`).toBe('warnChip');
       }
     }
-    expect(samples).toBeGreaterThan(0);
+    if (!isFuzzing) expect(samples).toBeGreaterThan(0);
   });
 
   test('a run without faults is never blocked', async () => {

@@ -21,8 +21,9 @@ import { isAlive } from '../../../src/views/trace/node-view.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
 import { wholeBatchWords } from '../../../src/views/words/log-words.js';
 import { isRoutineMessage, messageName } from '../../../src/views/words/message-words.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { feedOf } from '../scene.js';
-import { isLong, momentOf, recordsOf, shippedScenarios } from './runs.js';
+import { momentOf, recordsOf, shippedScenarios } from './runs.js';
 import { decreeCells } from '../../../src/protocols/decrees/view/cells.js';
 import { storedAsText } from '../../../src/paxos/encoding/value-bytes.js';
 
@@ -192,13 +193,14 @@ test.each([
   ['multicast', ['line', 'leader']],
 ])('the picture of %s agrees with table, checker and messages at random moments', async (preset, kinds) => {
   const compared = new Set<string>();
-  for (let seed = 1; seed <= (isLong ? 100 : 2); seed++) {
+  for (const seed of testSeeds(2)) {
     const feed = feedOf(await recordsOf(preset, { seed, untilMs: 30_000, requests: 'random' }));
     const random = seededRandom(seed);
     for (let count = 0; count < 20; count++)
       expect(untruths(drawnAt(feed, random.between(1, feed.timeline.total)), compared), `seed ${seed}`).toEqual([]);
   }
-  expect([...compared]).toEqual(expect.arrayContaining([...kinds, 'in flight', 'lost', 'drawn once', 'meter']));
+  if (!isFuzzing)
+    expect([...compared]).toEqual(expect.arrayContaining([...kinds, 'in flight', 'lost', 'drawn once', 'meter']));
 });
 
 test('the picture of a shipped scenario agrees with table, checker and messages after each command', () => {

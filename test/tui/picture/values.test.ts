@@ -7,9 +7,10 @@ import { nodeId } from '../../../src/paxos/ballot.js';
 import { logWindow } from '../../../src/tui/picture/paint-log.js';
 import { distinctCut } from '../../../src/tui/picture/values.js';
 import { widthOf } from '../../../src/tui/terminal/width.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf } from '../scene.js';
 import { type Painted, paintedOf, textOf } from './painted.js';
-import { isLong, momentOf, recordsOf } from './runs.js';
+import { momentOf, recordsOf } from './runs.js';
 
 test.each<[string, number, readonly string[], string]>([
   ['a long value', 8, [], 'a long …'],
@@ -36,7 +37,7 @@ test('different values never read the same, whatever room each has', () => {
       expect(new Set(shown).size).toBe(all.length);
       expect(shown.filter((text, index) => widthOf(text) > (values[index]?.[1] ?? 0))).toEqual([]);
     }),
-    { numRuns: isLong ? 20_000 : 300 },
+    { numRuns: 300 },
   );
 });
 
@@ -84,7 +85,7 @@ test.each([
   ['multiple-clients-multiple-requests', []],
 ])('no two different values in sight read the same in %s', async (preset, overrides) => {
   let cutCount = 0;
-  for (let seed = 1; seed <= (isLong ? 50 : 2); seed++) {
+  for (const seed of testSeeds(2)) {
     const feed = feedOf(await recordsOf(preset, { seed, untilMs: 40_000, overrides, requests: 'random' }));
     const random = seededRandom(seed);
     for (let count = 0; count < 40; count++) {
@@ -95,7 +96,7 @@ test.each([
       cutCount += readValues(painted).filter(([text]) => text.includes('…')).length;
     }
   }
-  expect(cutCount).toBeGreaterThan(0);
+  if (!isFuzzing) expect(cutCount).toBeGreaterThan(0);
 });
 
 test('the comparison rejects cells that are cut alike', async () => {

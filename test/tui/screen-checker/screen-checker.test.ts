@@ -1,18 +1,13 @@
 /**
  * The screen's checker. Random users drive the real store, and each figure of the frames that they look at must equal a
- * plain recount of the raw records. To run a range of users, or one again:
- * `PAXOS_USERS=1..500 npx vitest run test/tui/screen-checker -t 'more users'`
+ * plain recount of the raw records. To try new users: `npm run fuzz -- test/tui/screen-checker`
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { parseSeedRange } from '../../../src/system/seed.js';
+import { isFuzzing, testSeeds } from '../../seeds.js';
 import { figureKinds, figuresOf } from './figures.js';
 import type { Figure, Frame } from './reading.js';
 import { visit } from './user.js';
-
-const { PAXOS_USERS, PAXOS_TUI_LONG } = process.env;
-const range = parseSeedRange(PAXOS_USERS ?? (PAXOS_TUI_LONG === undefined ? '1..33' : '1..2000'));
-if ('expected' in range) throw new Error(`PAXOS_USERS is "${PAXOS_USERS}": ${range.expected}`);
 
 const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
 
@@ -78,15 +73,12 @@ describe('users whose clients die, restart or report late at rare moments', { ta
 });
 
 describe('more users', { tags: 'slow' }, () => {
-  const proveKinds = testUsers(Array.from({ length: range.last - range.first + 1 }, (_, index) => range.first + index));
+  const proveKinds = testUsers(testSeeds(33));
 
-  test.runIf(PAXOS_USERS === undefined)(
-    'they have seen each kind of figure, and would have noticed a wrong one',
-    async () => {
-      const provenKinds = await proveKinds();
-      expect(figureKinds.filter((kind) => !provenKinds.has(kind))).toEqual([]);
-    },
-  );
+  test.skipIf(isFuzzing)('they have seen each kind of figure, and would have noticed a wrong one', async () => {
+    const provenKinds = await proveKinds();
+    expect(figureKinds.filter((kind) => !provenKinds.has(kind))).toEqual([]);
+  });
 });
 
 describe('the recount shares no code with the program', () => {

@@ -21,8 +21,7 @@ import { simulated } from '../../recording/diagram/small-run.js';
 import { verdictAlone } from '../../sim/judged.js';
 import { presetNamed } from '../../tui/scene.js';
 import { info, type Sentence, standingAlone } from '../../../src/views/sentences/sentence.js';
-
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
+import { isFuzzing, testSeeds } from '../../seeds.js';
 
 const keyText = ({ from, incarnation, step, part }: MessageKey): string => `${from} ${incarnation} ${step} ${part}`;
 
@@ -93,7 +92,7 @@ describe.each(['run3', 'replicas', 'multicast'])('every message of a random run 
           expect(countedIn(drawing)).toBe(row.messages.length);
         }
       }),
-      { numRuns: isLong ? 100 : 3, seed: 1 },
+      { numRuns: 3 },
     );
   });
 });
@@ -116,7 +115,7 @@ test.each(['run3', 'replicas', 'multicast'])(
   'in %s a turning point marks each chosen value before any node decides it',
   { tags: 'slow' },
   async (name) => {
-    for (const seed of isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2]) {
+    for (const seed of testSeeds(2)) {
       const records = await randomRun(name, seed);
       const turns = new TurningPointFold(Number.POSITIVE_INFINITY);
       const chosen = new Map<number, string | null>();
@@ -138,7 +137,7 @@ test.each(['run3', 'replicas', 'multicast'])(
           expect([effect.proposal.value, null]).toContain(chosen.get(effect.decree));
         }
       }
-      expect(known.size).toBeGreaterThan(0);
+      if (!isFuzzing) expect(known.size).toBeGreaterThan(0);
     }
   },
 );

@@ -17,12 +17,12 @@ import { ruleNames } from '../../../src/views/quiz/situation.js';
 import { createSituationFinder, whyNoQuestions } from '../../../src/views/quiz/situation-finder.js';
 import { installation } from '../../tui/guided-run.js';
 import { feedOf, presetNamed } from '../../tui/scene.js';
+import { isFuzzing, isLong, testSeeds } from '../../seeds.js';
 import { plain, solve } from './solver.js';
 import { loadPreset } from '../../../src/preset/load.js';
 import { situationsBetween } from '../../../src/timeline/situations.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const seeds = Array.from({ length: isLong ? 500 : 2 }, (_, index) => index + 1);
+const seeds = testSeeds(2);
 
 function questionsIn(records: readonly TraceRecord[]): readonly NodeQuestion[] {
   const [run] = records;
@@ -74,7 +74,7 @@ describe('a solver that reads only the question judges each choice as we do', { 
       const withGap = records.filter((_, index) => index < records.length / 4 || index > records.length / 3);
       expect(disputed(questionsIn(withGap)), `${name} with missing records`).toEqual([]);
     }
-    expect(count).toBeGreaterThan(0);
+    if (!isFuzzing) expect(count).toBeGreaterThan(0);
   });
 
   test('in a log whose beginning has left memory', async () => {
@@ -104,7 +104,7 @@ describe('a solver that reads only the question judges each choice as we do', { 
 });
 
 describe('a practice', { tags: 'slow' }, () => {
-  test.each(isLong ? seeds : Array.from({ length: 20 }, (_, index) => index + 1))(
+  test.each(testSeeds(20))(
     'has both moves of all six rules, wrong choices, and no favourite digit, seed %i',
     async (seed) => {
       const { questions, spares } = await createPractice(seed, installation);
@@ -201,7 +201,7 @@ test('a leader is not asked to count votes for a slot that its promises prove ch
 test('whatever a proposer among friends is told to be wrong, no quorum of the promises that it knows permits', () => {
   const names = ['Amy', 'Ben', 'Cal'];
   let alternatives = 0;
-  for (let seed = 1; seed <= (isLong ? 2_000 : 100); seed++) {
+  for (const seed of testSeeds(100)) {
     const random = seededRandom(seed);
     const commands = shuffled(names, random).flatMap((name) => [
       `propose ${name} value=${name}Film`,
@@ -248,7 +248,7 @@ test('whatever a proposer among friends is told to be wrong, no quorum of the pr
       }
     }
   }
-  expect(alternatives).toBeGreaterThan(0);
+  if (!isFuzzing) expect(alternatives).toBeGreaterThan(0);
 });
 
 describe('no question is asked', () => {

@@ -19,8 +19,8 @@ import { createEventLog } from '../../../src/views/sentences/event-log.js';
 import { lineMatcher } from '../../../src/views/sentences/line-filter.js';
 import type { EventLogLine } from '../../../src/views/sentences/sentence.js';
 import { targets, visit } from '../../sim/random-user.js';
+import { isFuzzing, testSeed } from '../../seeds.js';
 
-const [partCount, seedsPerPart] = [process.env.PAXOS_TUI_LONG === undefined ? 1 : 100, 16];
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-stories-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -220,7 +220,7 @@ function problemsOf(records: readonly TraceRecord[], kinds: Set<string>): readon
   return problems;
 }
 
-test.each(Array.from({ length: partCount }, (_, part) => [part * seedsPerPart + 1, (part + 1) * seedsPerPart]))(
+test.each([[testSeed(), testSeed(16)]])(
   "users %i..%i find each event once in its node's log, and with a filter for its value",
   async (first, last) => {
     const kinds = new Set<string>();
@@ -233,6 +233,6 @@ test.each(Array.from({ length: partCount }, (_, part) => [part * seedsPerPart + 
         problems.push(`user ${seed} of ${target}: ${problem}`);
     }
     expect(problems).toEqual([]);
-    if (first === 1) expect([...kinds].sort()).toEqual([...Object.keys(verbs), 'loss'].sort());
+    if (!isFuzzing) expect([...kinds].sort()).toEqual([...Object.keys(verbs), 'loss'].sort());
   },
 );

@@ -5,13 +5,13 @@
 import { expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../../../src/faults/random.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
+import { testSeeds } from '../../../seeds.js';
 import { runSchedule } from '../core/broadcast-schedule.js';
 import { interleave, loseTails } from '../../../checker/interleaving.js';
 import { factsIn } from '../../log/check/log-script.js';
 import { verdictOf } from '../../../checker/verdict-of.js';
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 5 : 400;
-const firstSeed = Number(process.env.PAXOS_TUI_FIRST ?? 1);
+const seeds = 5;
 
 function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
   const sequence = records.filter(({ node }) => node === null).length;
@@ -26,7 +26,7 @@ const isLost =
 test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', {
   tags: 'slow',
 }, () => {
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+  for (const seed of testSeeds(seeds)) {
     const { records } = runSchedule(seed).cluster;
     const random = seededRandom(hashNumbers(seed, 1));
     const mixed = records.length > 20_000 ? records : interleave(records, (max) => random.between(0, max));

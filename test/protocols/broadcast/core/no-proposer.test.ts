@@ -6,6 +6,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 import { type Process, Stage } from './stage.js';
 
 /** Returns the length of the decided prefix that is persisted on this disk. */
@@ -57,11 +58,11 @@ function playPast(seed: number) {
   return { l1, l2, mayLoseOne, known: Math.max(...acceptors.map(knownOn)) };
 }
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 60 : 300;
+const seeds = 60;
 
 test('a new learner applies all slots that acceptors know as decided, and agrees with the other', () => {
   const seen = { known: 0, lost: 0 };
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of testSeeds(seeds)) {
     const { l1, l2, mayLoseOne, known } = playPast(seed);
     const shared = Math.min(l1.lines.length, l2.lines.length);
     expect(l2.lines.slice(0, shared), `seed ${seed}`).toEqual(l1.lines.slice(0, shared));
@@ -69,6 +70,6 @@ test('a new learner applies all slots that acceptors know as decided, and agrees
     if (known > 0) seen.known++;
     if (known > 0 && mayLoseOne) seen.lost++;
   }
-  expect(seen.known).toBeGreaterThan((seeds * 2) / 3);
-  expect(seen.lost).toBeGreaterThan(seeds / 6);
+  if (!isFuzzing) expect(seen.known).toBeGreaterThan((seeds * 2) / 3);
+  if (!isFuzzing) expect(seen.lost).toBeGreaterThan(seeds / 6);
 });

@@ -3,15 +3,13 @@
  * values are learned.
  */
 import { expect, test } from 'vitest';
+import { testSeeds } from '../../../seeds.js';
 import { runSchedule } from './broadcast-schedule.js';
-
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 20 : 2_000;
-const first = Number(process.env.PAXOS_TUI_FIRST ?? 0);
 
 test('every value is learned once and in one order, under any random schedule', () => {
   const failed: string[] = [];
   let slowest = 0;
-  for (let seed = first; seed < first + seeds; seed++) {
+  for (const seed of testSeeds(20, 0)) {
     try {
       slowest = Math.max(slowest, runSchedule(seed).healedForMs);
     } catch (error) {

@@ -11,8 +11,9 @@ import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { isUp } from '../../../../src/sim/world/nodes.js';
 import { parseCluster } from '../../../../src/sim/scenario/cluster.js';
 import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
-const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 10;
+const seedsMax = 10;
 /**
  * Seeds that the quick run includes too:
  * - 65: a learner reaches too few acceptors to get the configuration.
@@ -79,9 +80,9 @@ function endingOf(seed: number): Ending {
 }
 
 test('all submitted values are answered and learned, at the latest once the reported obstacle is removed', () => {
-  const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
+  const endings = testSeeds(seedsMax).map(endingOf);
   const regressions = regressionSeeds.filter((seed) => seed > seedsMax).map(endingOf);
   expect([...endings, ...regressions].filter(({ isServed }) => !isServed)).toEqual([]);
   // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
-  expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
+  if (!isFuzzing) expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -8,10 +8,10 @@ import { createMachine } from '../../../../src/protocols/machines.js';
 import { runSeed } from '../../../../src/sim/seeds/seeds.js';
 import { runPreset, runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { testSeeds } from '../../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const preset = await presetNamed('multicast');
-const seeds = Array.from({ length: isLong ? 500 : 6 }, (_, index) => index + 1);
+const seeds = testSeeds(6);
 
 test('with every seed, all values are learned, no property is violated, and a second run is identical', {
   tags: 'slow',

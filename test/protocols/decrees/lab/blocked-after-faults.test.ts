@@ -12,8 +12,9 @@ import { createDecisionTracker } from '../../../../src/protocols/decrees/lab/sch
 import { isUp } from '../../../../src/sim/world/nodes.js';
 import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
 import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
-const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 5_000 : 60;
+const seedsMax = 60;
 
 /** Returns a random cluster, either with one role for each node or with nodes that have several roles. */
 function drawCluster(seed: number): Preset {
@@ -49,8 +50,8 @@ function endingOf(seed: number): Ending {
 }
 
 test('running learners and clients learn the decision, at the latest once the reported obstacle is removed', () => {
-  const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
+  const endings = testSeeds(seedsMax).map(endingOf);
   expect(endings.filter(({ isServed }) => !isServed)).toEqual([]);
   // Some clusters must have been blocked, or the reasons would be untested.
-  expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
+  if (!isFuzzing) expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -6,10 +6,10 @@
 import { describe, expect, test } from 'vitest';
 import { brokenSingleDecreeVersions } from '../../../../src/protocols/decrees/lab/broken-versions.js';
 import { breaksAgreement, killOf, runExhibit } from '../../../sim/gallery/kills.js';
+import { isLong } from '../../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 /**
- * Returns the first seed of each search. Unless PAXOS_TUI_LONG is set, that is a seed known to violate both the bug's
+ * Returns the first seed of each search. Outside `test:long`, that is a seed known to violate both the bug's
  * listed property and agreement.
  */
 const beginningsOf = (name: string): readonly number[] =>

@@ -51,7 +51,7 @@ const blames = new RegExp(
     '(?<!used for )two values|cannot know whether another value|Instead, .* proposes|without really accepting',
   ].join('|'),
 );
-const runs = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 20;
+const runs = 20;
 
 describe('any sequence of commands', () => {
   test('can be undone and redone to any point, and the state equals that of playing only the kept commands', {

@@ -17,9 +17,10 @@ import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-s
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { interleave, loseTails } from '../../../checker/interleaving.js';
 import { verdictOf } from '../../../checker/verdict-of.js';
+import { testSeeds } from '../../../seeds.js';
 import { factsIn } from './log-script.js';
 
-const schedules = process.env.PAXOS_TUI_LONG === undefined ? 4 : 120;
+const schedules = 4;
 const presetsFolder = fileURLToPath(new URL('../../../../presets', import.meta.url));
 
 async function load(name: string): Promise<Preset> {
@@ -49,7 +50,7 @@ const isLost = /cannot be checked|the recording does not show|may be missing vot
 describe.each(['replicas', 'bank', 'join', 'reconfigure', 'message-loss'])('random schedules of %s', (name) => {
   test('have no violation at both levels, when reordered, or when kills lose the last records', async () => {
     const preset = await load(name);
-    for (let seed = 1; seed <= schedules; seed++) {
+    for (const seed of testSeeds(schedules)) {
       const records = simulate(preset, seed);
       const random = seededRandom(hashNumbers(seed, 1));
       if (records.length > 50_000) continue; // Interleaving this many records takes minutes.

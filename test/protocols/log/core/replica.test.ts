@@ -4,6 +4,7 @@ import { seededRandom } from '../../../../src/faults/random.js';
 import { noFault } from '../../../../src/faults/settings.js';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { NodeAction, TimedEvent } from '../../../../src/schema/preset.js';
+import { testSeeds } from '../../../seeds.js';
 import { appends, expectAllThere, expectConverged, runToAnswers, startCluster } from '../lab/log-cluster.js';
 
 const replicas = [1, 2, 3];
@@ -68,14 +69,14 @@ function troubles(seed: number, healMs: number): TimedEvent[] {
   return [...events, ...heal.map((action) => ({ atMs: healMs, action }))];
 }
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 12 : 2000;
+const seeds = 12;
 
 describe('loss, kills, restarts, pauses, partitions and one-way cuts', () => {
   test.each([0, 1, 2, 3])(
     'leave one history, with no operation lost or executed twice (%i)',
     { tags: 'slow' },
     (part) => {
-      for (let seed = part; seed < seeds; seed += 4) {
+      for (const seed of testSeeds(seeds, 0).filter((each) => each % 4 === part)) {
         const lanes = appends(3, 12);
         const lossRatio = (seed % 5) / 12;
         const rules = [{ ...noFault, lossRatio, duplicateRatio: 0.1, reorderRatio: 0.1 }];

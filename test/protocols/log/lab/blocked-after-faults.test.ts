@@ -10,8 +10,9 @@ import { isUp } from '../../../../src/sim/world/nodes.js';
 import { parseCluster } from '../../../../src/sim/scenario/cluster.js';
 import { pick } from '../../../../src/sim/schedules/faults.js';
 import { type Ending, goOnWithWhatIsMissing } from '../../../sim/blocked-after-faults.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
-const seedsMax = process.env.PAXOS_TUI_LONG === '1' ? 2_000 : 30;
+const seedsMax = 30;
 /**
  * Seeds that the quick run includes too. In both, the network separates the leader from a member that a membership
  * change needs. The change is incomplete in seed 859, and delayed in seed 1409.
@@ -49,9 +50,9 @@ function endingOf(seed: number): Ending {
 }
 
 test('every running client is answered, at the latest once the reported obstacle is removed', () => {
-  const endings = Array.from({ length: seedsMax }, (_, index) => endingOf(index + 1));
+  const endings = testSeeds(seedsMax).map(endingOf);
   const regressions = regressionSeeds.filter((seed) => seed > seedsMax).map(endingOf);
   expect([...endings, ...regressions].filter(({ isServed }) => !isServed)).toEqual([]);
   // Requires some blocked clusters, since otherwise the reports about blockers would go untested.
-  expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
+  if (!isFuzzing) expect(endings.filter(({ told }) => told.length > 0).length).toBeGreaterThan(seedsMax / 10);
 });

@@ -9,12 +9,13 @@ import { createMachine } from '../../../../src/protocols/machines.js';
 import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { testSeeds } from '../../../seeds.js';
 
-const schedules = process.env.PAXOS_TUI_LONG === undefined ? 10 : 1_000;
+const schedules = 10;
 
 test.each(['join', 'reconfigure'])('%s: nothing is violated, and all is answered after the faults', async (name) => {
   const preset = smallPresetOf(await presetNamed(name));
-  for (let seed = 1; seed <= schedules; seed++) {
+  for (const seed of testSeeds(schedules)) {
     const judge = createJudge();
     const onRecord = judge.fold.bind(judge);
     const outcome = runLogSchedule({

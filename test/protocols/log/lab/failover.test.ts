@@ -6,9 +6,10 @@ import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
 import { createEarlierMachine } from '../../../../src/protocols/log/lab/scenario/earlier-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { hasEffect } from '../../../../src/views/trace/step.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 import { appends, type Cluster, runToAnswers, startCluster } from './log-cluster.js';
 
-const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 15 : 200 }, (_, index) => index + 1);
+const seeds = testSeeds(15);
 const client = nodeId(10);
 
 const leadersOf = ({ records }: Cluster): readonly NodeId[] =>
@@ -49,7 +50,7 @@ test.each([0, 300])(
   { tags: 'slow' },
   (idleMs) => {
     const times = failoversMs(idleMs, createMachine);
-    expect(times[times.length >> 1]).toBeLessThanOrEqual(700);
+    if (!isFuzzing) expect(times[times.length >> 1]).toBeLessThanOrEqual(700);
     expect(times.at(-1)).toBeLessThanOrEqual(850);
   },
 );
@@ -72,11 +73,11 @@ test('a command that the new leader adopts is answered in time, and seldom gets 
     return new Set(slots()).size;
   });
   // The client's own timer may still resend the command while its slot is open.
-  expect(slotCounts.filter((count) => count > 1).length).toBeLessThan(seeds.length / 5);
+  if (!isFuzzing) expect(slotCounts.filter((count) => count > 1).length).toBeLessThan(seeds.length / 5);
 });
 
 test('replicas for which any accept defers the election take two timeouts', () => {
-  expect(failoversMs(0, createEarlierMachine).at(-1)).toBeGreaterThan(1200);
+  if (!isFuzzing) expect(failoversMs(0, createEarlierMachine).at(-1)).toBeGreaterThan(1200);
 });
 
 test('a leader that is frozen for 249 ms stays in office', () => {

@@ -14,8 +14,9 @@ import { createJudge } from '../../../../src/checker/judge.js';
 import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? 30 : 3_000;
+const seeds = 30;
 const preset = smallPresetOf(await presetNamed('stress'));
 
 type Join = typeof joinSends;
@@ -23,7 +24,8 @@ type Join = typeof joinSends;
 /** Returns the properties that any seed violated. Stops early once `isEnough` returns true. */
 function brokenBy(join: Join, isEnough: (broken: ReadonlySet<PropertyName>) => boolean): ReadonlySet<PropertyName> {
   const broken = new Set<PropertyName>();
-  for (let seed = 1; seed <= seeds && !isEnough(broken); seed++) {
+  for (const seed of testSeeds(seeds)) {
+    if (isEnough(broken)) break;
     const judge = createJudge(false);
     const onRecord = judge.fold.bind(judge);
     const options = { preset, seed, createMachine, joinSends: join, onRecord } as const;
@@ -48,7 +50,7 @@ test('correctly joined messages violate nothing, and all operations are answered
   };
   expect(brokenBy(join, () => false)).toEqual(new Set());
   const often = [...joined].filter(([, fewer]) => fewer >= 4).map(([type]) => type);
-  expect(often.sort()).toEqual(['client-reply', 'client-request', 'slot-accept', 'slot-accepted']);
+  if (!isFuzzing) expect(often.sort()).toEqual(['client-reply', 'client-request', 'slot-accept', 'slot-accepted']);
 });
 
 /** Returns a broken `joinSends`, which changes each message of this type after joining. */
@@ -65,7 +67,7 @@ const joinedWrongly =
     }
   };
 
-describe('wrongly joined messages are caught', () => {
+describe.skipIf(isFuzzing)('wrongly joined messages are caught', () => {
   test.each<readonly [string, PropertyName, Join]>([
     [
       'a vote for one more slot than was accepted',

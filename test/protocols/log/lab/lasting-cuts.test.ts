@@ -3,14 +3,15 @@
 import { expect, test } from 'vitest';
 import { createEarlierMachine } from '../../../../src/protocols/log/lab/scenario/earlier-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 import { runLastingCuts } from './lasting-cuts.js';
 
-const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 8 : 2000 }, (_, index) => index + 1);
+const seeds = testSeeds(8);
 
 test('no client waits that can be served', () => {
   const outcomes = seeds.map((seed) => runLastingCuts(seed, createMachine));
   expect(outcomes.flatMap(({ faults }) => faults)).toEqual([]);
-  expect(outcomes.filter(({ isOwed }) => isOwed).length).toBeGreaterThan(seeds.length / 2);
+  if (!isFuzzing) expect(outcomes.filter(({ isOwed }) => isOwed).length).toBeGreaterThan(seeds.length / 2);
 });
 
 test.each([

@@ -14,6 +14,7 @@ import type { Workload } from '../../../../src/paxos/settings/workload.js';
 import type { NodeAction, Preset, TimedEvent } from '../../../../src/schema/preset.js';
 import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { testSeeds } from '../../../seeds.js';
 
 /** Gives each client a closed-loop load, adds network faults, and kills or pauses a random replica six times. */
 function stormOver(preset: Preset, app: AppName, seed: number): Preset {
@@ -115,7 +116,7 @@ const presets = [
   'slow-followers',
 ];
 
-const seeds = Array.from({ length: process.env.PAXOS_TUI_LONG === undefined ? 1 : 60 }, (_, index) => index + 1);
+const seeds = testSeeds(1);
 
 describe.each(presets)('%s', (name) => {
   test.each(seeds)('under seed %i: each operation is answered once, with its result in the log', async (seed) => {

@@ -6,10 +6,10 @@
 import { describe, expect, test } from 'vitest';
 import { brokenLogVersions } from '../../../../src/protocols/log/lab/broken-versions.js';
 import { killOf, runExhibit } from '../../../sim/gallery/kills.js';
+import { isLong } from '../../../seeds.js';
 import { shownByHandAlone } from './log-swarm-preset.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
-/** Returns where each search starts. Unless PAXOS_TUI_LONG is set, that is the first seed that reveals the bug. */
+/** Returns where each search starts. Outside `test:long`, that is the first seed that reveals the bug. */
 const beginningsOf = (name: string): readonly number[] => (isLong ? [1, 10_001, 20_001] : [shownBy[name] ?? 1]);
 const shownBy: Readonly<Record<string, number>> = {
   'forgets-mark': 19,

@@ -8,6 +8,7 @@ import type { Effect } from '../../../../src/paxos/effect.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { runPreset } from '../../../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { testSeeds } from '../../../seeds.js';
 
 type Told = { readonly node: NodeId; readonly atMs: number; readonly effect: Effect };
 type Show = { readonly told: readonly Told[]; readonly ends: readonly string[] };
@@ -44,7 +45,7 @@ const leaders = (show: Show): NodeId[] => effectsOf(show, 'adopted').map(({ node
 const appliedAt = (show: Show, node: number): number =>
   Math.max(-1, ...effectsOf(show, 'applied').flatMap((told) => (told.node === node ? [told.effect.decree] : []))) + 1;
 
-const seeds = process.env.PAXOS_TUI_LONG === '1' ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
+const seeds = testSeeds(1);
 const shows = async (name: string): Promise<Show[]> => Promise.all(seeds.map((seed) => play(name, seed)));
 
 describe('replicas that fail', () => {

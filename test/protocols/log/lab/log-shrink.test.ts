@@ -18,8 +18,8 @@ import { createScriptRunner } from '../../../../src/sim/shrink/script-runner.js'
 import { layoutOfScript, scenarioText } from '../../../../src/sim/shrink/script.js';
 import type { ShrunkSeed } from '../../../../src/sim/shrink/shrink.js';
 import { commandsFromTrace, wholeTrace } from '../../../../src/sim/shrink/script-from-trace.js';
+import { isLong } from '../../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const longer: readonly [LogBugName, number][] = [
   ['snapshot-lowers-promise', 4],
   ['wiped-member-votes', 4],

@@ -7,6 +7,7 @@ import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
 import type { LogMessage } from '../../../../src/paxos/message.js';
 import { createFixedTimingMachine } from '../../../../src/protocols/log/lab/scenario/fixed-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
+import { testSeed, testSeeds } from '../../../seeds.js';
 import { watchCluster } from './watched-cluster.js';
 
 type Path = Partial<FaultRule>;
@@ -64,8 +65,8 @@ function faultOf(machines: CreateMachine, { path, delayMs, isAfterElection, repl
 }
 
 test.each(paths)('a log serves with a delay of %j', { tags: 'slow' }, (path) => {
-  const random = seededRandom(hashNumbers(paths.indexOf(path), 0xde1a));
-  for (let seed = 1; seed <= (process.env.PAXOS_TUI_LONG === undefined ? 2 : 40); seed++) {
+  const random = seededRandom(hashNumbers(paths.indexOf(path), testSeed(0xde1a)));
+  for (const seed of testSeeds(2)) {
     const [delayMs, replicas] = [random.between(1000, 15_000), 3 + 2 * random.between(0, 1)];
     const given = { path, delayMs, isAfterElection: seed % 2 === 0, replicas, seed };
     expect(faultOf(createMachine, given), JSON.stringify(given)).toBeNull();

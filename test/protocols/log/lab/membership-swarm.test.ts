@@ -10,6 +10,7 @@ import { seededRandom } from '../../../../src/faults/random.js';
 import { noFault } from '../../../../src/faults/settings.js';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import { isDown } from '../../../../src/sim/world/nodes.js';
+import { testSeeds } from '../../../seeds.js';
 import { appends as lanesOf, type Cluster, expectAllThere, expectConverged, startCluster } from './log-cluster.js';
 
 /**
@@ -18,8 +19,7 @@ import { appends as lanesOf, type Cluster, expectAllThere, expectConverged, star
  * - A node was a member under two ids, and candidates did not count its promise for both.
  * - A joining node had no timers.
  */
-const few = [0, 1, 54, 198, 238, 295];
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? few : Array.from({ length: 300 }, (_, seed) => seed);
+const seeds = testSeeds([0, 1, 54, 198, 238, 295]);
 const replicas = [1, 2, 3, 4, 5].map(nodeId);
 const turns = 14;
 const turnMs = 250;

@@ -6,6 +6,7 @@ import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
 import { createFixedTimingMachine } from '../../../../src/protocols/log/lab/scenario/fixed-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
+import { testSeeds } from '../../../seeds.js';
 import { startNarrowCluster } from './narrow-link.js';
 
 function shareOf(machines: CreateMachine, megabits: number, queueMs: number, writers: number): number {
@@ -60,7 +61,7 @@ test.each([
 test('a log keeps serving on a random link, under a random load, after a random replica restarts', {
   tags: 'slow',
 }, () => {
-  for (let seed = 1; seed <= (process.env.PAXOS_TUI_LONG === undefined ? 3 : 60); seed++) {
+  for (const seed of testSeeds(3)) {
     const random = seededRandom(hashNumbers(seed, 0x11e4));
     const between = random.between.bind(random);
     const setup = { seed, replicas: 3 + 2 * between(0, 1), clients: between(1, 4) };

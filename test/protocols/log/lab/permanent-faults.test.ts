@@ -17,6 +17,7 @@ import { runLogSchedule } from '../../../../src/protocols/log/lab/schedule/log-s
 import { smallPresetOf } from '../../../../src/protocols/log/lab/schedule/small-copy.js';
 import { hasFailed } from '../../../../src/sim/schedules/rounds.js';
 import { presetNamed } from '../../../sim/judged.js';
+import { testSeeds } from '../../../seeds.js';
 import { appends, runToAnswers, startCluster } from './log-cluster.js';
 import { logSwarmPreset } from './log-swarm-preset.js';
 
@@ -54,19 +55,20 @@ test('the only replica that reaches all others leads, although a phase-1 quorum 
 });
 
 /** The broken replicas below are caught within 100 seeds. */
-const [seeds, soundSeeds] = process.env.PAXOS_TUI_LONG === undefined ? [100, 8] : [2_000, 2_000];
+const seeds = Array.from({ length: 100 }, (_, index) => index + 1);
 const lasting = { ...defaultLogProfile, runsPerPermanentFault: 1 };
 
 /** Returns the seeds that leave unfinished work after the temporary faults have ended. */
 async function stuckIn(
   name: string,
   machines: (options: MachineOptions) => Machine,
-  seeds: number,
+  seeds: readonly number[],
   isEnough = Number.POSITIVE_INFINITY,
 ) {
   const preset = smallPresetOf(await presetNamed(name));
   const stuck: string[] = [];
-  for (let seed = 1; seed <= seeds && stuck.length < isEnough; seed++) {
+  for (const seed of seeds) {
+    if (stuck.length >= isEnough) break;
     const judge = createJudge(false);
     const onRecord = judge.fold.bind(judge);
     const options = {
@@ -87,7 +89,7 @@ test.each(['replicas', 'stress'])(
   '%s: no work stays unfinished under permanent faults',
   { tags: 'slow' },
   async (name) => {
-    expect(await stuckIn(name, createMachine, soundSeeds)).toEqual([]);
+    expect(await stuckIn(name, createMachine, testSeeds(8))).toEqual([]);
   },
 );
 

@@ -6,6 +6,7 @@ import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { PaxosMessageType } from '../../../../src/paxos/message.js';
 import { majorityQuorums } from '../../../../src/paxos/quorum.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
+import { testSeeds } from '../../../seeds.js';
 import type { Cluster } from './log-cluster.js';
 import {
   appends,
@@ -17,7 +18,7 @@ import {
   startCluster,
 } from './log-cluster.js';
 
-const seeds = process.env.PAXOS_TUI_LONG === undefined ? [1] : Array.from({ length: 60 }, (_, seed) => seed);
+const seeds = testSeeds(1);
 
 const lossy: ClusterOptions['rules'] = [{ ...noFault, lossRatio: 0.1, duplicateRatio: 0.1 }];
 
@@ -90,11 +91,11 @@ const leaderOf = ({ records }: Cluster): number => {
   return record?.kind === 'step' ? record.node : 0;
 };
 
-const draws = process.env.PAXOS_TUI_LONG === undefined ? 4 : 300;
+const draws = 4;
 
 test('an elected leader needs only a phase-2 quorum, even if it was removed from the members', () => {
   // Members are killed in random order, until too few are left to win an election.
-  for (let seed = 1; seed <= draws; seed++) {
+  for (const seed of testSeeds(draws)) {
     const random = seededRandom(seed);
     const size = random.between(4, 6);
     const members = Array.from({ length: size }, (_, index) => nodeId(index + 1));
@@ -118,7 +119,7 @@ test('an elected leader needs only a phase-2 quorum, even if it was removed from
 });
 
 test('a joining node can replace the member that answered its join and then died', { tags: 'slow' }, () => {
-  for (let seed = 1; seed <= 2 * draws; seed++) {
+  for (const seed of testSeeds(2 * draws)) {
     const random = seededRandom(seed);
     const members = [1, 2, 3].map(nodeId);
     const joiner = nodeId(4);
@@ -154,7 +155,7 @@ const lose = ({ world }: Cluster, types: readonly PaxosMessageType[], to: number
 test('a node that became a member before it received a join-reply votes as soon as it receives one', {
   tags: 'slow',
 }, () => {
-  for (let seed = 1; seed <= 2 * draws; seed++) {
+  for (const seed of testSeeds(2 * draws)) {
     const random = seededRandom(seed);
     const events: ClusterOptions['events'] = [{ atMs: 0, action: { type: 'kill', node: nodeId(4) } }];
     const cluster = startCluster({ lanes: [[['put a 0']]], log: { joiners: [nodeId(4)] }, events, seed });
@@ -175,7 +176,7 @@ test('a node that became a member before it received a join-reply votes as soon 
 });
 
 test('the only remaining member becomes leader, although it learns of the change only during its campaign', () => {
-  for (let seed = 1; seed <= 2 * draws; seed++) {
+  for (const seed of testSeeds(2 * draws)) {
     const random = seededRandom(seed);
     const cluster = startCluster({ lanes: [[['put a 0']]], log: { window: 2 }, seed });
     const { world } = cluster;

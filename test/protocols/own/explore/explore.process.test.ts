@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { run } from '../../../cli/program.js';
 import { openProgram } from '../../../terminal/terminal.js';
+import { isLong } from '../../../seeds.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -227,7 +228,7 @@ test.each([
   if (end === 'violated') expect((await run('sim', file, '--steps', result.violation.recording)).code).toBe(1);
 });
 
-test.runIf(process.env.PAXOS_TUI_LONG !== undefined)('two ballots of the Paxos example are complete', async () => {
+test.runIf(isLong)('two ballots of the Paxos example are complete', async () => {
   const result = await explored('examples/paxos.mjs', '--timers', '2', '--crash', '0', '--time-limit', '600');
   expect(result).toMatchObject({ end: 'complete', states: 448_057 });
 });

@@ -5,12 +5,12 @@ import { ClusterSpace } from '../../../../src/protocols/own/lab/explore/cluster-
 import { FileBounds } from '../../../../src/protocols/own/lab/explore/file-bounds.js';
 import { NodeGraph } from '../../../../src/protocols/own/lab/explore/node-graph.js';
 import { RisingBounds } from '../../../../src/sim/explore/rising-bounds.js';
+import { isFuzzing, testSeed } from '../../../seeds.js';
 import { exploreProtocol, noBounds, watchOf } from './explore-here.js';
 import { shownText, type TableProtocol, tableProtocolOf, userProtocolOf } from './random-protocol.js';
 import { searchSlowly } from './slow-search.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
-const [seedsEach, slowStatesMax] = isLong ? [6, 1_500] : [1, 800];
+const slowStatesMax = isFuzzing ? 1_500 : 800;
 
 const assumed: readonly Partial<Assumptions>[] = [
   {},
@@ -42,13 +42,14 @@ function statesOf(table: TableProtocol, bounds: Bounds, keepsTimerOrder: boolean
 }
 
 describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assumptions', ({ assumptions, row }) => {
-  test.each(isLong ? kinds : kinds.filter(({ first }) => first === row % kinds.length))(
+  test.each(isFuzzing ? kinds : kinds.filter(({ first }) => first === row % kinds.length))(
     '$kind',
     { tags: 'slow' },
     ({ first }) => {
       let compared = 0;
-      for (let seed = row * 1_000 + first; compared < seedsEach; seed += 4) {
-        expect(seed, 'too few protocols are small enough').toBeLessThan((row + 1) * 1_000);
+      const start = 4 * testSeed(row * 250);
+      for (let seed = start + first; compared < 1; seed += 4) {
+        expect(seed, 'too few protocols are small enough').toBeLessThan(start + 1_000);
         const table = tableProtocolOf(seed, assumptions);
         // Clients bring many states of their own.
         const limit = table.clients.length > 0 ? 2 : 3;

@@ -13,6 +13,7 @@ import { isFailure, runInMode, shrinkFailure } from '../../../../src/protocols/o
 import { finishShrinking } from '../../../../src/protocols/own/lab/shrink.js';
 import type { Ingredient } from '../../../../src/protocols/own/lab/turns/styles.js';
 import type { ProtocolRunMode } from '../../../../src/sim/seeds/run-seed.js';
+import { testSeeds } from '../../../seeds.js';
 import { lateSave, lock } from '../mendable.js';
 import studentsLog from '../multi-paxos.mjs';
 import { serviceOf } from '../services.js';
@@ -20,7 +21,6 @@ import leadersAndAcceptors from './leaders-acceptors.mjs';
 import separateRoles from './separate-roles.mjs';
 import { changedProtocol, changeNamed, exposedBy, isUnsafe, setupOf, withoutInvariants } from './unsafe-changes.js';
 
-const isLong = process.env.PAXOS_TUI_LONG !== undefined;
 const buggy = (name: string): UserProtocol => withoutInvariants(changedProtocol(changeNamed(name)));
 
 test.each<[string, ProtocolRunMode, number]>([
@@ -96,24 +96,24 @@ test('a failure is shrunk, and the library finds it too', { tags: 'slow' }, () =
 
 const tcp = { orderedLinks: true, noLoss: true, noDuplicates: true };
 
-test.each<[string, object, number]>([
-  ['paxos.mjs', paxos, 2_000],
-  ['multi-paxos.mjs', multiPaxos, 2_000],
-  ['raft.mjs', raft, 2_000],
-  ['two-phase-commit.mjs', twoPhaseCommit, 2_000],
-  ["a student's log", studentsLog, 200],
-  ['a log with two roles', leadersAndAcceptors, 200],
-  ['a log with three roles', separateRoles, 200],
-  ['a log of five nodes', { ...multiPaxos, nodes: 5 }, 200],
-  ['a log of one node', { ...multiPaxos, nodes: 1 }, 200],
-  ['a log over TCP', { ...multiPaxos, assumptions: tcp }, 200],
-  ['a log on ordered links', { ...multiPaxos, assumptions: { orderedLinks: true } }, 200],
-  ['a log whose nodes stay down', { ...multiPaxos, nodesNeeded: 2, assumptions: { noRestarts: true } }, 200],
-  ['a Paxos in which all learn', lateSave(true), 200],
-  ['a lock', lock(true), 200],
-  ['a queue', serviceOf('queue', null), 200],
-])('%s is not accused, and its assumptions are kept', { tags: 'slow' }, (_name, protocol, longSeeds) => {
-  for (let seed = 1; seed <= (isLong ? longSeeds : 15); seed++) {
+test.each<[string, object]>([
+  ['paxos.mjs', paxos],
+  ['multi-paxos.mjs', multiPaxos],
+  ['raft.mjs', raft],
+  ['two-phase-commit.mjs', twoPhaseCommit],
+  ["a student's log", studentsLog],
+  ['a log with two roles', leadersAndAcceptors],
+  ['a log with three roles', separateRoles],
+  ['a log of five nodes', { ...multiPaxos, nodes: 5 }],
+  ['a log of one node', { ...multiPaxos, nodes: 1 }],
+  ['a log over TCP', { ...multiPaxos, assumptions: tcp }],
+  ['a log on ordered links', { ...multiPaxos, assumptions: { orderedLinks: true } }],
+  ['a log whose nodes stay down', { ...multiPaxos, nodesNeeded: 2, assumptions: { noRestarts: true } }],
+  ['a Paxos in which all learn', lateSave(true)],
+  ['a lock', lock(true)],
+  ['a queue', serviceOf('queue', null)],
+])('%s is not accused, and its assumptions are kept', { tags: 'slow' }, (_name, protocol) => {
+  for (const seed of testSeeds(15)) {
     const setup = setupOf(protocol as UserProtocol, seed);
     const run = runInTurns(setup);
     expect([seed, isFailure(setup, 'turns', run), run.verdict.leftAssumptions]).toEqual([seed, false, undefined]);

@@ -7,6 +7,7 @@ import { singleDecreeFunctions } from '../../../../../src/protocols/decrees/core
 import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
 import { findSingleDecreeCounterexample } from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
 import type { SingleDecreeWorldOptions } from '../../../../../src/protocols/decrees/lab/explore/world.js';
+import { isLong } from '../../../../seeds.js';
 import { brokenCores, small } from './broken-cores.js';
 import { exploreHere } from '../../../../sim/explore/explore-here.js';
 
@@ -54,7 +55,7 @@ describe('the shipped protocol is explored completely within these bounds, witho
       33_398,
       21,
     ],
-    ...(process.env.PAXOS_TUI_LONG === undefined ? [] : atLength),
+    ...(isLong ? atLength : []),
   ])('%s', async (_name, bounds, states, depth) => {
     const result = await exploreHere(shipped(bounds), 1, toTheEnd);
     expect(result).toMatchObject({ end: { state: 'complete' }, states, depth });

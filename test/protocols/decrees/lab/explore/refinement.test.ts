@@ -21,6 +21,7 @@ import {
   type SingleDecreeWorld,
   createSingleDecreeWorld,
 } from '../../../../../src/protocols/decrees/lab/explore/world.js';
+import { isLong } from '../../../../seeds.js';
 import { initialModel, keyOf, type Model, nextModels, reachable, type Sizes, withMessages } from './abstract-paxos.js';
 import { brokenCores, small } from './broken-cores.js';
 
@@ -123,7 +124,7 @@ function follow(
 }
 
 /** Two proposers and three acceptors have millions of histories, so the test checks only the first ones. */
-const pairsMax = process.env.PAXOS_TUI_LONG === undefined ? 5_000 : 300_000;
+const pairsMax = isLong ? 300_000 : 5_000;
 
 test.each<[string, SingleDecreeBounds, pairs: number | null]>([
   ['one proposer, a crash and a duplicate', { ...small, proposers: 1, duplicates: 1, crashes: 1 }, pairsMax],

@@ -21,8 +21,8 @@ import {
   type LogWorldOptions,
 } from '../../../../../src/protocols/log/lab/explore/world.js';
 import { createShard, type SearchResult, searchStates } from '../../../../../src/sim/explore/search.js';
+import { isLong } from '../../../../seeds.js';
 
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 const five: LogBounds = { replicas: 5, leaders: 2, slots: 1, rounds: 1, catchUps: 1, crashes: 0 };
 const three: LogBounds = { ...five, replicas: 3 };
 

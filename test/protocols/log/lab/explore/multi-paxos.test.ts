@@ -6,12 +6,11 @@ import { describe, expect, test } from 'vitest';
 import { logBugSetupOf } from '../../../../../src/protocols/log/lab/bug-setups.js';
 import { createMachine } from '../../../../../src/protocols/machines.js';
 import type { LogBugName } from '../../../../../src/paxos/bugs.js';
+import { isFuzzing, isLong, testSeeds } from '../../../../seeds.js';
 import { logSwarmPreset } from '../log-swarm-preset.js';
 import { runLogSchedule } from '../../../../../src/protocols/log/lab/schedule/log-schedule.js';
 import { createMapping, type Mapping } from './log-mapping.js';
 import { countStates, type Sizes } from './smr.js';
-
-const isLong = process.env.PAXOS_TUI_LONG === '1';
 
 const small: Sizes = { replicas: 3, writes: ['w1'], reads: [], ballots: 2 };
 const published: readonly [Sizes, states: number, depth: number][] = [[{ ...small, reads: ['r1'] }, 343_796, 28]];
@@ -43,7 +42,7 @@ function follow(shape: LogBugName, quirks: readonly LogBugName[], seed: number, 
   return mapping;
 }
 
-const seeds = isLong ? 300 : 6;
+const seeds = 6;
 
 /**
  * Bugs that soon cause a step which the model does not allow. The list omits bugs that concern membership changes or do
@@ -63,19 +62,19 @@ describe('each step of a random run of the log is a step of the model', () => {
     'under the faults that reveal %s',
     { tags: 'slow' },
     (shape) => {
-      for (let seed = 1; seed <= seeds; seed++) {
+      for (const seed of testSeeds(seeds)) {
         const { stray, taken } = follow(shape, [], seed);
         expect({ seed, stray }).toEqual({ seed, stray: null });
-        expect(taken).toBeGreaterThan(50);
+        if (!isFuzzing) expect(taken).toBeGreaterThan(50);
       }
     },
   );
 
   test('also under load, when the messages of several steps are joined', { tags: 'slow' }, () => {
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of testSeeds(seeds)) {
       const { stray, taken } = follow('adopts-lowest-pvalue', [], seed, 1);
       expect({ seed, stray }).toEqual({ seed, stray: null });
-      expect(taken).toBeGreaterThan(50);
+      if (!isFuzzing) expect(taken).toBeGreaterThan(50);
     }
   });
 

@@ -1,0 +1,92 @@
+/**
+ * Runs one test file for the fuzzer, round after round with new seeds, until its turn is over or a test fails. The
+ * rounds share a process, since loading the program takes longer than most rounds. A test without seeds runs only once.
+ */
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { type RunnerTask, type RunnerTestCase, TestRunner, type WorkerGlobalState } from 'vitest';
+import type { Turn } from '../../scripts/fuzz-turn.mjs';
+import { seedReadCount } from '../seeds.js';
+
+declare const __vitest_worker__: WorkerGlobalState;
+
+/** No test tries so many seeds in a round. A prime also varies what tests choose by a seed's remainder. */
+const offsetStep = 10_007;
+const turnFile = process.env.PAXOS_TUI_FUZZ_TURN ?? '';
+const turn: Turn = JSON.parse(readFileSync(turnFile, 'utf8'));
+/** Tests may fake the clock. */
+const { now } = Date;
+
+export default class RoundRunner extends TestRunner {
+  readonly #readCountsAtStart = new WeakMap<RunnerTask, number>();
+  /** The suites whose `beforeAll` has read seeds. */
+  readonly #seededSuites = new WeakSet<RunnerTask>();
+  readonly #seededNames = new Set<string>();
+  readonly #runNames = new Set<string>();
+  #readCount = 0;
+  #roundStartMs = now();
+
+  /** Vitest would evaluate only a setup file again. */
+  override importFile(file: string): unknown {
+    return super.importFile(file, 'setup');
+  }
+
+  onBeforeRunFiles(): void {
+    this.#readCount = seedReadCount();
+    this.#roundStartMs = now();
+  }
+
+  override async onBeforeRunTask(test: RunnerTestCase): Promise<void> {
+    if (seedReadCount() > this.#readCount) this.#seededSuites.add(test.suite ?? test.file);
+    this.#readCount = seedReadCount();
+    this.#readCountsAtStart.set(test, this.#readCount);
+    if (turn.hasFailed || turn.unseeded.includes(nameOf(test))) test.mode = 'skip';
+    if (test.mode === 'run') save({ test: nameOf(test) });
+    await super.onBeforeRunTask(test);
+  }
+
+  override onAfterRunTask(test: RunnerTestCase): void {
+    super.onAfterRunTask(test);
+    if (turn.hasFailed) return;
+    this.#readCount = seedReadCount();
+    const name = nameOf(test);
+    const hasRead = this.#readCount !== this.#readCountsAtStart.get(test);
+    this.#runNames.add(name);
+    if (hasRead || hasFreshSeed(name) || this.#isInSeededSuite(test)) {
+      this.#seededNames.add(name);
+      if (test.result?.state === 'pass') turn.passedCount++;
+    }
+    save(test.result?.state === 'fail' ? { hasFailed: true, test: name } : { test: null });
+  }
+
+  override onAfterRunFiles([file]: readonly RunnerTask[] = []): void {
+    super.onAfterRunFiles();
+    if (turn.hasFailed || file?.result?.state === 'fail') return;
+    const unseeded = [...this.#runNames].filter((name) => !this.#seededNames.has(name));
+    this.#runNames.clear();
+    save({ rounds: turn.rounds + 1, unseeded: [...turn.unseeded, ...unseeded] });
+    const roundMs = now() - this.#roundStartMs;
+    if (turn.passedCount === 0 || now() + roundMs > turn.endMs) return;
+    save({ offset: turn.offset + offsetStep });
+    process.env.PAXOS_TUI_FUZZ = String(turn.offset);
+    // The worker is iterating over this list. Vitest has no option that runs a file again in the same process.
+    const { files } = __vitest_worker__.ctx;
+    files.push(...files.slice(0, 1));
+  }
+
+  #isInSeededSuite({ suite, file }: RunnerTask): boolean {
+    if (suite === undefined) return this.#seededSuites.has(file);
+    return this.#seededSuites.has(suite) || this.#isInSeededSuite(suite);
+  }
+}
+
+/** Returns the name that `-t` matches. */
+const nameOf = ({ suite, name }: RunnerTask): string => (suite === undefined ? name : `${nameOf(suite)} ${name}`);
+
+const hasFreshSeed = (name: string): boolean =>
+  (name.match(/\d+/g) ?? []).map(Number).some((number) => number >= turn.offset && number < turn.offset + offsetStep);
+
+/** The file is replaced in one step, since this process may be killed at any moment. */
+function save(change: Partial<Turn>): void {
+  writeFileSync(`${turnFile}.new`, JSON.stringify(Object.assign(turn, change)));
+  renameSync(`${turnFile}.new`, turnFile);
+}
