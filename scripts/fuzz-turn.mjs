@@ -3,14 +3,17 @@ import { createHash, randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { execaNode } from 'execa';
 
 /**
  * The runner keeps this in a file, so that it is known after a crash or an endless loop, too.
  * @typedef {object} Turn
- * @property {number} endMs No further round begins that would end after this time.
+ * @property {number} endMs No test begins after this time, once a seeded one has passed.
  * @property {number} offset What the current round adds to all seeds.
- * @property {number} rounds How many rounds have passed.
+ * @property {number | null} testCount How many tests the file has; null until it is loaded.
+ * @property {number} position The index of the next test, modulo `testCount`. The next turn goes on there.
+ * @property {number} visitedCount By how many tests the position has advanced.
  * @property {number} passedCount How many seeded tests have passed.
  * @property {string | null} test The test that is running, or has failed.
  * @property {boolean} hasFailed
@@ -20,16 +23,16 @@ import { execaNode } from 'execa';
 /** A little more than vitest's own limit, which cannot end a loop that never yields. */
 const hangMinutes = 11;
 
-/** Runs rounds until `endMs`, and at least one. The signal `stop` ends the turn at once. */
-export async function runTurn(file, endMs, stop) {
+/** Runs the file's tests in a circle until `endMs`. The signal `stop` ends the turn at once. */
+export async function runTurn({ file, position }, endMs, stop) {
   // The name is short, since tests make sockets below this folder.
   const folder = mkdtempSync(path.join(tmpdir(), 'fz'));
   const turnFile = path.join(folder, 'turn.json');
   const notes = `.fuzz/${createHash('sha256').update(readFileSync(file)).digest('hex')}.json`;
   const unseeded = existsSync(notes) ? readJson(notes) : [];
   const offset = randomInt(1_000_000, 500_000_000);
-  const start = { endMs, offset, rounds: 0, passedCount: 0, test: null, hasFailed: false, unseeded };
-  writeFileSync(turnFile, JSON.stringify(start));
+  const nothingYet = { testCount: null, visitedCount: 0, passedCount: 0, test: null, hasFailed: false };
+  writeFileSync(turnFile, JSON.stringify({ ...nothingYet, endMs, offset, position, unseeded }));
 
   const vitest = execaNode('node_modules/vitest/vitest.mjs', ['run', file], {
     env: { PAXOS_TUI_FUZZ: String(offset), PAXOS_TUI_FUZZ_TURN: turnFile, TMPDIR: folder },
@@ -53,7 +56,7 @@ export async function runTurn(file, endMs, stop) {
 
   const turn = readJson(turnFile);
   const hasFailed = turn.hasFailed || (failed && !stop.aborted);
-  const result = { ...turn, file, hasFailed, output: all + hangNotice, quietMs: quietMs() };
+  const result = { ...turn, file, hasFailed, output: stripVTControlCharacters(all) + hangNotice, quietMs: quietMs() };
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   mkdirSync('.fuzz', { recursive: true });
   writeFileSync(notes, JSON.stringify(turn.unseeded));

@@ -1,4 +1,5 @@
 /** Runs the seeded tests with fresh seeds until the time is up. The file that has had the least time goes next. */
+import { randomInt } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants } from 'node:os';
@@ -30,11 +31,12 @@ if (process.platform === 'win32') program.error('error: the tests need a POSIX s
 const { minutes, jobs } = program.opts();
 const budgetMs = minutes * 60_000;
 const startMs = Date.now();
-// The order is random, so that short runs do not always miss the same files.
+const untried = { spentMs: 0, testCount: null, visitedCount: 0, passedCount: 0, hasFailed: false };
+// The order of the files and the first test of each are random, so that short runs do not always miss the same tests.
 const targets = [...new Set(program.processedArgs[0].flatMap(seededFilesIn))]
-  .map((file) => ({ file, place: Math.random(), spentMs: 0, rounds: 0, passedCount: 0, hasFailed: false }))
-  .sort((a, b) => a.place - b.place);
-/** Half a file's share, which leaves time for the files whose single round takes longer than theirs. */
+  .map((file) => ({ ...untried, file, position: randomInt(2 ** 32) }))
+  .sort((a, b) => a.position - b.position);
+/** Half a file's share, which leaves time for the tests that outlast their turn. */
 const turnMs = Math.min(turnMsMax, (budgetMs * jobs) / targets.length / 2);
 const failures = [];
 
@@ -73,9 +75,13 @@ function interrupt(signal) {
   stop.abort();
 }
 
+function isVisited({ testCount, visitedCount }) {
+  return testCount !== null && visitedCount >= testCount;
+}
+
 /** This happens if the machine lacks a tool that they need. */
-function skipsSeededTests({ rounds, passedCount }) {
-  return rounds > 0 && passedCount === 0;
+function skipsSeededTests(target) {
+  return isVisited(target) && target.passedCount === 0;
 }
 
 async function takeTurns() {
@@ -86,9 +92,11 @@ async function takeTurns() {
     const endMs = Date.now() + turnMs;
     // The turn is charged in advance, so that the other jobs choose other files.
     target.spentMs += turnMs;
-    const turn = await runTurn(target.file, endMs, stop.signal);
+    const turn = await runTurn(target, endMs, stop.signal);
     target.spentMs += Date.now() - endMs;
-    target.rounds += turn.rounds;
+    target.position = turn.position;
+    target.testCount ??= turn.testCount;
+    target.visitedCount += turn.visitedCount;
     target.passedCount += turn.passedCount;
     target.hasFailed ||= turn.hasFailed;
     report(turn);
@@ -110,11 +118,15 @@ function keepFailure({ file, test, offset }) {
   writeFileSync(knownSeedsFile, `${JSON.stringify([...readJson(knownSeedsFile), failure], null, 2)}\n`);
 }
 
+function describe({ file, visitedCount, testCount, passedCount }) {
+  return passedCount === 0 ? file : `${file}: ${visitedCount} of ${counted(testCount, 'test')}`;
+}
+
 function summarize() {
   const list = (title, lines) => lines.length > 0 && say([`\n${title}:`, ...lines.sort()].join('\n  '));
-  const filesWith = (isListed) => targets.filter((each) => !each.hasFailed && isListed(each)).map(({ file }) => file);
-  const unreached = filesWith(({ rounds, passedCount }) => rounds === 0 && passedCount === 0);
-  const unfinished = filesWith(({ rounds, passedCount }) => rounds === 0 && passedCount > 0);
+  const filesWith = (isListed) => targets.filter((each) => !each.hasFailed && isListed(each)).map(describe);
+  const unreached = filesWith((each) => !isVisited(each) && each.passedCount === 0);
+  const unfinished = filesWith((each) => !isVisited(each) && each.passedCount > 0);
   list('Not reached', unreached);
   list('Reached only in part', unfinished);
   list('No seeded test ran on this machine', filesWith(skipsSeededTests));

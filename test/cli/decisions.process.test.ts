@@ -17,6 +17,8 @@ const presetsOr = (one: (typeof presets)[number]) => (isLong || isFuzzing ? pres
 /** A busy machine may miss the deadlines of the presets. */
 const patience = ['--set', 'expect.within=2m'];
 
+/** The seed of the random kills, and of the first run. */
+const seed = testSeed();
 let runs = 0;
 
 /** mulberry32: a seed gives the same numbers everywhere. */
@@ -28,7 +30,13 @@ function draw(from: number, round: number, max: number): number {
 }
 
 async function expectOneDecision(...words: string[]): Promise<Preset> {
-  const { code, stdout, stderr } = await run(...words, ...patience, '--seed', String(testSeed(1 + runs++)), '--json');
+  const { code, stdout, stderr } = await run(
+    ...words,
+    ...patience,
+    '--seed',
+    String(isFuzzing ? testSeed() : seed + runs++),
+    '--json',
+  );
   const records = recordsOf(stdout);
   const [first] = records;
   if (first?.kind !== 'run') throw new Error('a trace begins with the record of its run');
@@ -55,9 +63,6 @@ const unexpectedEndsIn = (records: readonly TraceRecord[]) =>
     const { expected, code } = record.event;
     return expected && (code === null || code === 0) ? [] : [record];
   });
-
-/** The seed of the random kills. */
-const seed = testSeed();
 
 describe(`one value is decided at every learner and client, ${rounds} times`, () => {
   test.each(presetsOr('run2'))('%s', async (name) => {

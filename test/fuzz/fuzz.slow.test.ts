@@ -53,7 +53,9 @@ test('each round has new seeds, and repeats only the tests that read them', asyn
   const seedsOf = (kind: string) => readFileSync(at(kind), 'utf8').trim().split(' ');
   expect(exitCode, all).toBe(1);
   expect(new Set(seedsOf('direct')).size).toBe(3);
-  for (const kind of ['shared', 'named', 'property', 'hook']) expect(seedsOf(kind), kind).toEqual(seedsOf('direct'));
+  // The first round begins at a random test.
+  for (const kind of ['shared', 'named', 'property', 'hook'])
+    expect(seedsOf(kind).slice(-2), kind).toEqual(seedsOf('direct').slice(-2));
   expect(seedsOf('plain')).toHaveLength(1);
   expect(all).toContain(`PAXOS_TUI_FUZZ=${Number(seedsOf('direct')[2]) - 1} `);
 });
@@ -73,6 +75,16 @@ test('a failure is repeated by its command, and among the known seeds until it i
   expect(await runKnown()).toMatchObject({ exitCode: 0 });
   write('renamed', '');
   expect(await runKnown()).toMatchObject({ exitCode: 1, all: expect.stringContaining('ran no test') });
+});
+
+test('a turn whose time is up ends after one seeded test, and the next turn goes on behind it', async () => {
+  writeTests('turns', "test.each([...'abc'])('%s', (name) => { testSeed(); appendFileSync('order', name); });");
+  const script = `import { runTurn } from './scripts/fuzz-turn.mjs';
+    let turn = { file: 'test/turns.test.ts', position: 4 };
+    for (let count = 0; count < 3; count++) turn = await runTurn(turn, 0, new AbortController().signal);`;
+  writeFileSync(at('turns.mjs'), script);
+  expect(await shell('node turns.mjs')).toMatchObject({ exitCode: 0 });
+  expect(readFileSync(at('order'), 'utf8')).toBe('bca');
 });
 
 test('a test that kills its process is a failure', async () => {

@@ -20,26 +20,32 @@ export default class RoundRunner extends TestRunner {
   readonly #readCountsAtStart = new WeakMap<RunnerTask, number>();
   /** The suites whose `beforeAll` has read seeds. */
   readonly #seededSuites = new WeakSet<RunnerTask>();
-  readonly #seededNames = new Set<string>();
-  readonly #runNames = new Set<string>();
+  #tests: readonly RunnerTask[] = [];
   #readCount = 0;
-  #roundStartMs = now();
 
   /** Vitest would evaluate only a setup file again. */
   override importFile(file: string): unknown {
     return super.importFile(file, 'setup');
   }
 
-  onBeforeRunFiles(): void {
+  onBeforeRunFiles(files: readonly RunnerTask[]): void {
     this.#readCount = seedReadCount();
-    this.#roundStartMs = now();
+    this.#tests = files.flatMap(testsIn);
+    const testCount = this.#tests.length;
+    save({ testCount, position: turn.position % Math.max(1, testCount) });
   }
 
   override async onBeforeRunTask(test: RunnerTestCase): Promise<void> {
     if (seedReadCount() > this.#readCount) this.#seededSuites.add(test.suite ?? test.file);
     this.#readCount = seedReadCount();
     this.#readCountsAtStart.set(test, this.#readCount);
-    if (turn.hasFailed || turn.unseeded.includes(nameOf(test))) test.mode = 'skip';
+    // What a `beforeAll` has computed from its seeds is always checked.
+    const isDue = this.#isInSeededSuite(test) || (this.#tests.indexOf(test) >= turn.position && !isTimeUp());
+    if (turn.hasFailed || !isDue) test.mode = 'skip';
+    else if (turn.unseeded.includes(nameOf(test))) {
+      test.mode = 'skip';
+      this.#movePast(test);
+    }
     if (test.mode === 'run') save({ test: nameOf(test) });
     await super.onBeforeRunTask(test);
   }
@@ -47,36 +53,46 @@ export default class RoundRunner extends TestRunner {
   override onAfterRunTask(test: RunnerTestCase): void {
     super.onAfterRunTask(test);
     if (turn.hasFailed) return;
-    this.#readCount = seedReadCount();
     const name = nameOf(test);
+    this.#readCount = seedReadCount();
     const hasRead = this.#readCount !== this.#readCountsAtStart.get(test);
-    this.#runNames.add(name);
-    if (hasRead || hasFreshSeed(name) || this.#isInSeededSuite(test)) {
-      this.#seededNames.add(name);
-      if (test.result?.state === 'pass') turn.passedCount++;
+    if (test.result?.state === 'pass') {
+      if (hasRead || hasFreshSeed(name) || this.#isInSeededSuite(test)) turn.passedCount++;
+      else if (this.#tests.every((other) => other === test || nameOf(other) !== name)) turn.unseeded.push(name);
     }
+    this.#movePast(test);
     save(test.result?.state === 'fail' ? { hasFailed: true, test: name } : { test: null });
   }
 
   override onAfterRunFiles([file]: readonly RunnerTask[] = []): void {
     super.onAfterRunFiles();
-    if (turn.hasFailed || file?.result?.state === 'fail') return;
-    const unseeded = [...this.#runNames].filter((name) => !this.#seededNames.has(name));
-    this.#runNames.clear();
-    save({ rounds: turn.rounds + 1, unseeded: [...turn.unseeded, ...unseeded] });
-    const roundMs = now() - this.#roundStartMs;
-    if (turn.passedCount === 0 || now() + roundMs > turn.endMs) return;
-    save({ offset: turn.offset + offsetStep });
+    save({});
+    const hasNoSeededTest = turn.passedCount === 0 && turn.visitedCount >= this.#tests.length;
+    if (turn.hasFailed || file?.result?.state === 'fail' || hasNoSeededTest || isTimeUp()) return;
+    save({ offset: turn.offset + offsetStep, position: 0 });
     process.env.PAXOS_TUI_FUZZ = String(turn.offset);
     // The worker is iterating over this list. Vitest has no option that runs a file again in the same process.
     const { files } = __vitest_worker__.ctx;
     files.push(...files.slice(0, 1));
   }
 
+  #movePast(test: RunnerTask): void {
+    const position = Math.max(turn.position, this.#tests.indexOf(test) + 1);
+    turn.visitedCount += position - turn.position;
+    turn.position = position;
+  }
+
   #isInSeededSuite({ suite, file }: RunnerTask): boolean {
     if (suite === undefined) return this.#seededSuites.has(file);
     return this.#seededSuites.has(suite) || this.#isInSeededSuite(suite);
   }
+}
+
+const isTimeUp = (): boolean => turn.passedCount > 0 && now() > turn.endMs;
+
+function testsIn(task: RunnerTask): readonly RunnerTask[] {
+  if (task.mode !== 'run') return [];
+  return task.type === 'suite' ? task.tasks.flatMap(testsIn) : [task];
 }
 
 /** Returns the name that `-t` matches. */

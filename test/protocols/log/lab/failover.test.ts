@@ -76,8 +76,8 @@ test('a command that the new leader adopts is answered in time, and seldom gets 
   if (!isFuzzing) expect(slotCounts.filter((count) => count > 1).length).toBeLessThan(seeds.length / 5);
 });
 
-test('replicas for which any accept defers the election take two timeouts', () => {
-  if (!isFuzzing) expect(failoversMs(0, createEarlierMachine).at(-1)).toBeGreaterThan(1200);
+test.skipIf(isFuzzing)('replicas for which any accept defers the election take two timeouts', () => {
+  expect(failoversMs(0, createEarlierMachine).at(-1)).toBeGreaterThan(1200);
 });
 
 test('a leader that is frozen for 249 ms stays in office', () => {
