@@ -114,6 +114,9 @@ jobs:
       fail-fast: false
       matrix:
         machine: [1, 2, 3, 4, 5, 6, 7, 8] # each draws its own seeds
+        include: # the tests whose seeds cost most get machines of their own, too
+          - { machine: 7, only: test/tui/screen-checker test/terminal/random-hands.slow.test.ts test/cli/log-seeds.process.test.ts }
+          - { machine: 8, only: test/sim/random-user.test.ts test/sim/strokes-seeds.test.ts test/checker/lost-tails.test.ts }
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
@@ -121,4 +124,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: lts/*
-      - run: npm run fuzz -- --minutes 330
+      - run: npm run fuzz -- --minutes 330 ${{ matrix.only }}
