@@ -24,7 +24,7 @@ import { execaNode } from 'execa';
 const hangMinutes = 11;
 
 /** Runs the file's tests in a circle until `endMs`. The signal `stop` ends the turn at once. */
-export async function runTurn({ file, position }, endMs, stop) {
+export async function runTurn({ file, position }, { endMs, stop, onProgress }) {
   // The name is short, since tests make sockets below this folder.
   const folder = mkdtempSync(path.join(tmpdir(), 'fz'));
   const turnFile = path.join(folder, 'turn.json');
@@ -45,10 +45,11 @@ export async function runTurn({ file, position }, endMs, stop) {
   const quietMs = () => Date.now() - statSync(turnFile).mtimeMs;
   let hangNotice = '';
   const watchdog = setInterval(() => {
+    onProgress?.(readJson(turnFile));
     if (quietMs() < hangMinutes * 60_000) return;
     hangNotice = `\nThe test has not ended after ${hangMinutes} minutes.`;
     kill();
-  }, 1_000);
+  }, 30_000);
   stop.addEventListener('abort', kill);
   const { failed, all } = await vitest;
   stop.removeEventListener('abort', kill);

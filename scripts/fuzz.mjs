@@ -9,8 +9,8 @@ import { readJson, repeatCommand, runTurn } from './fuzz-turn.mjs';
 
 const knownSeedsFile = 'test/fuzz/known-seeds.json';
 const seededImport = /^import [^;]*(?:\btestSeeds?\b|'fast-check')/m;
-/** Bounds the memory that rounds leave behind, and the time between two lines of progress. */
-const turnMsMax = 60_000;
+/** Bounds the memory that rounds leave behind. A new process needs several seconds to load and warm up. */
+const turnMsMax = 300_000;
 /** A timer cannot wait much longer. */
 const minutesMax = 30_000;
 
@@ -92,7 +92,8 @@ async function takeTurns() {
     const endMs = Date.now() + turnMs;
     // The turn is charged in advance, so that the other jobs choose other files.
     target.spentMs += turnMs;
-    const turn = await runTurn(target, endMs, stop.signal);
+    const onProgress = ({ passedCount }) => sayProgress(target.file, `${counted(passedCount, 'test')} so far`);
+    const turn = await runTurn(target, { endMs, stop: stop.signal, onProgress });
     target.spentMs += Date.now() - endMs;
     target.position = turn.position;
     target.testCount ??= turn.testCount;
@@ -104,11 +105,15 @@ async function takeTurns() {
   }
 }
 
+function sayProgress(file, text) {
+  say(`${clock(Date.now() - startMs)} of ${clock(budgetMs)}  ${file}: ${text}`);
+}
+
 function report(turn) {
   const outcome = turn.hasFailed ? 'FAILED' : `${counted(turn.passedCount, 'test')} passed`;
-  say(`${clock(Date.now() - startMs)} of ${clock(budgetMs)}  ${turn.file}: ${outcome}`);
+  sayProgress(turn.file, outcome);
   if (turn.hasFailed) say(`${turn.output}\nTo repeat it: ${repeatCommand(turn)}\n`);
-  else if (turn.quietMs > turnMsMax)
+  else if (turn.quietMs > 60_000)
     say(`A test was stopped after ${clock(turn.quietMs)}. To see whether it hangs: ${repeatCommand(turn)}`);
 }
 

@@ -49,7 +49,7 @@ test('each round has new seeds, and repeats only the tests that read them', asyn
       expect(readFileSync('direct', 'utf8').trim().split(' ').length).toBeLessThan(3);
     });`,
   );
-  const { exitCode, all } = await fuzz('test/kinds.test.ts');
+  const { exitCode, all } = await fuzz('--minutes 10 test/kinds.test.ts');
   const seedsOf = (kind: string) => readFileSync(at(kind), 'utf8').trim().split(' ');
   expect(exitCode, all).toBe(1);
   expect(new Set(seedsOf('direct')).size).toBe(3);
@@ -81,7 +81,8 @@ test('a turn whose time is up ends after one seeded test, and the next turn goes
   writeTests('turns', "test.each([...'abc'])('%s', (name) => { testSeed(); appendFileSync('order', name); });");
   const script = `import { runTurn } from './scripts/fuzz-turn.mjs';
     let turn = { file: 'test/turns.test.ts', position: 4 };
-    for (let count = 0; count < 3; count++) turn = await runTurn(turn, 0, new AbortController().signal);`;
+    for (let count = 0; count < 3; count++)
+      turn = await runTurn(turn, { endMs: 0, stop: new AbortController().signal });`;
   writeFileSync(at('turns.mjs'), script);
   expect(await shell('node turns.mjs')).toMatchObject({ exitCode: 0 });
   expect(readFileSync(at('order'), 'utf8')).toBe('bca');
