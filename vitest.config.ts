@@ -96,13 +96,16 @@ export default defineConfig({
           ...common,
           ...besideOthers,
           name: 'processes',
+          // `vitest list` builds nothing.
+          provide: { buildFailure: null },
           include: suite === 'quick' ? quickProcesses : [processes],
           exclude: [...(suite === 'slow' ? quickProcesses : []), ...(isLong ? tagged.exclude : [])],
           setupFiles: [...setupFiles, 'test/cli/program-hooks.ts'],
           isolate: false,
         },
       },
-      { test: { ...tagged, ...besideOthers, name: 'alone', include: [alone] } },
+      // With the same plugin, these tests use the modules that the pure tests have compiled.
+      { plugins: [bindImports], test: { ...tagged, ...besideOthers, name: 'alone', include: [alone] } },
     ],
   },
 });
