@@ -115,8 +115,10 @@ jobs:
       matrix:
         machine: [1, 2, 3, 4, 5, 6, 7, 8] # each draws its own seeds
         include: # the tests whose seeds cost most get machines of their own, too
-          - { machine: 7, only: test/tui/screen-checker test/terminal/random-hands.slow.test.ts test/cli/log-seeds.process.test.ts }
-          - { machine: 8, only: test/sim/random-user.test.ts test/sim/strokes-seeds.test.ts test/checker/lost-tails.test.ts }
+          - machine: 7
+            only: test/tui/screen-checker test/terminal/random-hands.slow.test.ts test/cli/log-seeds.process.test.ts
+          - machine: 8
+            only: test/sim/random-user.test.ts test/sim/strokes-seeds.test.ts test/checker/lost-tails.test.ts
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
