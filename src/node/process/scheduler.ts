@@ -55,13 +55,6 @@ export type Scheduler = {
   /** Says that all messages that were sent before the next step have been received. */
   markSettled(): void;
   runningMs(): number;
-  /**
-   * The running time for a user's code. It never goes back, as `runningMs` does when news of a pause comes late, and no
-   * timer is early by it.
-   */
-  readClock(): number;
-  /** The latest result of `readClock`, or 0. */
-  readonly lastReadMs: number;
   /** When the next wait ends, in running time; null if there is none. */
   nextAtMs(): number | null;
   /** Returns the delayed messages, the earliest first. */
@@ -118,9 +111,6 @@ export function createScheduler(options: {
   let isDraining = false;
   let runningClock = neverPausedClock;
   const runningMs = (): number => runningMsAt(runningClock, clock.nowMs() - zeroMs);
-  let lastReadMs = Number.NEGATIVE_INFINITY;
-  const startMsOf = (kind: ScheduledWait['kind'], nowMs: number): number =>
-    kind === 'timer' ? Math.max(nowMs, lastReadMs) : nowMs;
 
   const add = (
     kind: ScheduledWait['kind'],
@@ -134,7 +124,7 @@ export function createScheduler(options: {
       durationMs,
       onDue,
       message,
-      dueAtMs: startMsOf(kind, runningMs()) + durationMs(pace) / speed,
+      dueAtMs: runningMs() + durationMs(pace) / speed,
       wasPostponed: false,
       isUnsettled: kind === 'datagram' && runningClock.isPaused,
     });
@@ -229,10 +219,7 @@ export function createScheduler(options: {
       // This worker has heard of a pause late. No wait that it has begun since may last longer for that.
       if (nowMs < beforeMs)
         for (const wait of waits.takeAll())
-          waits.add({
-            ...wait,
-            dueAtMs: Math.min(wait.dueAtMs, startMsOf(wait.kind, nowMs) + wait.durationMs(pace) / speed),
-          });
+          waits.add({ ...wait, dueAtMs: Math.min(wait.dueAtMs, nowMs + wait.durationMs(pace) / speed) });
       if (isStep) {
         for (const wait of waits.takeAll())
           waits.add(wait.isUnsettled ? { ...wait, dueAtMs: wait.dueAtMs + (nowMs - beforeMs) } : wait);
@@ -250,13 +237,6 @@ export function createScheduler(options: {
       for (const wait of waits.all()) wait.isUnsettled = false;
     },
     runningMs,
-    get lastReadMs() {
-      return Math.max(0, lastReadMs);
-    },
-    readClock() {
-      lastReadMs = Math.max(lastReadMs, runningMs());
-      return lastReadMs;
-    },
     nextAtMs: waits.firstDueAtMs,
     delayedMessages: () => waits.all().flatMap(({ dueAtMs, message }) => (message ? { dueAtMs, message } : [])),
     hasOrderedMessageOf: (sender) => waits.all().some((wait) => orderedSenderOf(wait) === sender),

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Pace, paces } from '../../../src/faults/pace.js';
 import { type Clock, createScheduler, eventLoopLagMaxMs, type Scheduler } from '../../../src/node/process/scheduler.js';
+import { UserClock } from '../../../src/node/process/user-clock.js';
 
 /** A scheduler in virtual time. Its `drain` calls `inSocket`, which a test sets to simulate waiting datagrams. */
 class Stage {
@@ -207,16 +208,36 @@ test('a faster clock shortens what is left of every wait, and keeps their order'
   expect(stage.heard).toEqual(['50 heartbeat', '500 tick', '1300 timeout']);
 });
 
-test("by the clock that a user's code has read, no timer is early, even if news of a hold comes late", () => {
-  const stage = new Stage(paces.full);
-  const { scheduler } = stage;
-  stage.runUntil(400);
-  expect(scheduler.readClock()).toBe(400);
-  stage.timer('before the news', 1_000);
-  scheduler.setRunningClock({ isPaused: false, sinceMs: 400, runningMs: 100, isHold: true }, false);
-  expect(scheduler.readClock()).toBe(400);
-  stage.timer('after it', 1_000);
-  stage.runUntil(1_700);
-  expect(stage.heard).toEqual(['1700 before the news', '1700 after it']);
-  expect(scheduler.readClock()).toBe(1_400);
+describe("by the clock that a user's code reads, no timer is early", () => {
+  function start() {
+    const stage = new Stage(paces.full);
+    const clock = new UserClock(stage.scheduler);
+    const lastedMs: number[] = [];
+    const setTimer = () => {
+      const sinceMs = clock.nowMs();
+      clock.setTimer(1_000, () => lastedMs.push(clock.nowMs() - sinceMs));
+    };
+    stage.runUntil(400);
+    setTimer();
+    return { stage, clock, lastedMs, setTimer };
+  }
+
+  test('if news of a hold comes late', () => {
+    const { stage, clock, lastedMs, setTimer } = start();
+    stage.scheduler.setRunningClock({ isPaused: false, sinceMs: 400, runningMs: 100, isHold: true }, false);
+    expect(clock.nowMs()).toBe(400);
+    setTimer();
+    stage.runUntil(60_000);
+    expect(lastedMs).toEqual([1_000, 1_000]);
+  });
+
+  test('if the run was slowed down while its node was paused', () => {
+    const { stage, clock, lastedMs } = start();
+    stage.nowMs = 3_500;
+    clock.follow({ pace: 'normal', sinceMs: 500, scaledSinceMs: 500 });
+    clock.follow({ pace: 'full', sinceMs: 0, scaledSinceMs: 0 });
+    stage.scheduler.setPace(paces.normal);
+    stage.runUntil(60_000);
+    expect(lastedMs).toEqual([1_000]);
+  });
 });

@@ -1,0 +1,37 @@
+/**
+ * The clock that a user's code reads. A worker may hear late of a hold, a pause or a change of pace. Even then this
+ * clock never goes back, and no timer is early by it.
+ */
+import { type ScaledClock, scaledMsAt, startScaledClock } from '../../faults/scaled-clock.js';
+import type { Scheduler } from './scheduler.js';
+
+export class UserClock {
+  /** The latest running time at which the clock was read; 0 if it never was. */
+  readAtMs = 0;
+  #scaledClock = startScaledClock('full');
+  #scaledMs = 0;
+
+  constructor(private readonly scheduler: Scheduler) {}
+
+  /** A worker that is resumed gets the current clock before the older ones that waited for it. */
+  follow(clock: ScaledClock): void {
+    if (clock.sinceMs >= this.#scaledClock.sinceMs) this.#scaledClock = clock;
+  }
+
+  /** Whole milliseconds since the start of the run. They follow slow motion and pauses. */
+  nowMs(): number {
+    this.readAtMs = Math.max(this.readAtMs, this.scheduler.runningMs());
+    this.#scaledMs = Math.max(this.#scaledMs, Math.floor(scaledMsAt(this.#scaledClock, this.readAtMs)));
+    return this.#scaledMs;
+  }
+
+  setTimer(delayMs: number, expire: () => void): void {
+    const dueAtMs = this.readAtMs === 0 ? null : this.nowMs() + Math.floor(delayMs);
+    const expireInTime = (): void => {
+      const leftMs = dueAtMs === null ? 0 : dueAtMs - this.nowMs();
+      if (leftMs > 0) this.scheduler.setTimer(leftMs, expireInTime);
+      else expire();
+    };
+    this.scheduler.setTimer(delayMs, expireInTime);
+  }
+}
