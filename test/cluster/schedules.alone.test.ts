@@ -19,7 +19,7 @@ import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { inTimeOrder } from '../../src/timeline/reorder-buffer.js';
 import { holdingListener } from '../../src/timeline/screen-hold.js';
 import { endRun } from '../../src/tui/commands/open-run.js';
-import { testSeeds } from '../seeds.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { VirtualMachine } from './virtual/machine.js';
 import { Sender } from './virtual/sender.js';
 import { simulatedRun } from './virtual/simulated-run.js';
@@ -316,7 +316,11 @@ test.each(testSeeds(80))(
   },
 );
 
-test('the usual seeds have correct and broken runs, with and without lost records', { tags: 'slow' }, () => {
-  for (const verdict of ['holds', 'violated'])
-    expect([...kinds]).toEqual(expect.arrayContaining([`${verdict} with loss`, `${verdict} without loss`]));
-});
+test.skipIf(isFuzzing)(
+  'the usual seeds have correct and broken runs, with and without lost records',
+  { tags: 'slow' },
+  () => {
+    for (const verdict of ['holds', 'violated'])
+      expect([...kinds]).toEqual(expect.arrayContaining([`${verdict} with loss`, `${verdict} without loss`]));
+  },
+);

@@ -1,7 +1,9 @@
 /** Real workers and a listener that takes nothing. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
@@ -12,6 +14,7 @@ import { inboxBounds } from '../../src/cluster/hub/inbox.js';
 import { type ClusterOptions, startCluster } from '../../src/cluster/live-session.js';
 import { mergeBounds } from '../../src/cluster/run/record-merge.js';
 import { nodeId } from '../../src/paxos/ballot.js';
+import { mainPath } from '../cli/program.js';
 import { until } from '../waiting.js';
 import { guardPath } from './bundle.js';
 import { realWorker } from './clusters.js';
@@ -60,6 +63,37 @@ test('a planned release reaches held messages of which the trace has not told ye
   full.release();
   const held = await seen.until((each) => each.kind === 'fate');
   await seen.untilSome((each) => each.kind === 'step' && each.cause?.step === held.message.step);
+});
+
+test('a headless run does not end on an outcome that its unread records have undone', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
+  const words = ['test/cluster/fixtures/recovers-wrongly.mjs', '--headless', '--json'];
+  const plan = ['--set', 'faults=[{at: 5s, restart: n0}]'];
+  const child = spawn(process.execPath, [mainPath, ...words, ...plan], { env: { ...process.env, TMPDIR: folder } });
+  const exit = once(child, 'exit');
+  onTestFinished(async () => {
+    child.kill('SIGKILL');
+    await exit;
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  });
+  let verdict = '';
+  child.stderr.on('data', (text) => (verdict += text));
+  const hasRecovered = () => {
+    try {
+      const name = readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((each) =>
+        each.endsWith('due-counts'),
+      );
+      return readFileSync(join(folder, name ?? '')).readDoubleLE(16) >= 2;
+    } catch {
+      return false; // The third process has not started, or the run is over.
+    }
+  };
+  await until(() => hasRecovered() || verdict !== '', {
+    wanted: 'the second step after the restart',
+    seen: () => verdict,
+  });
+  child.stdout.resume();
+  expect((await exit)[0], verdict).toBe(1);
 });
 
 test('a failed write to a peer that has died loses nothing that it has sent', async () => {

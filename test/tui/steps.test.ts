@@ -9,6 +9,7 @@ import { nodeOf } from '../../src/tui/state/facts.js';
 import { isFuzzing, testSeeds } from '../seeds.js';
 import { paintedOf } from './picture/painted.js';
 import { openDashboard } from './simulated-dashboard.js';
+import { asMerged } from './as-merged.js';
 
 type Dashboard = Awaited<ReturnType<typeof openDashboard>>;
 
@@ -101,7 +102,7 @@ test('Left waits for the step that real processes are still taking', async () =>
     mayControl: true,
     ended: session.ended,
     close: () => session.close(),
-    subscribe: (listener) => session.subscribe(listener),
+    subscribe: (listener) => session.subscribe((records) => listener(asMerged(records))),
     request: (request) => gate.then(() => session.request(request)),
   }));
   await dashboard.type('right', 'right');

@@ -13,6 +13,7 @@ import { reportHeadlessFallback } from '../basics/output-mode.js';
 import type { Installation } from '../basics/installation.js';
 import { type Interruption, reportInterruption, watchForInterruption } from '../basics/interruption.js';
 import { reportBugs } from '../basics/quirk-words.js';
+import type { RunResult } from '../output/watch.js';
 import { reportRecording } from '../output/record-file.js';
 import { whyNotWritable } from '../../system/writable.js';
 import { overridesOf, type RunOptions } from '../basics/run-options.js';
@@ -119,11 +120,7 @@ async function judgeCluster(
     } else if (isViolated || !watchesOn) settle();
     else {
       const untilLastFaultMs = Math.max(0, (preset.events.at(-1)?.atMs ?? 0) - elapsedMs());
-      cancelLastWatch ??= afterRunningFor(
-        () => cluster.runningMs(),
-        (untilLastFaultMs + afterWorkMs) * timeScale,
-        settle,
-      );
+      cancelLastWatch ??= afterTraceOf(cluster, (untilLastFaultMs + afterWorkMs) * timeScale, settle);
     }
   });
 
@@ -142,7 +139,8 @@ async function judgeCluster(
   const last = isUnread ? watch.result(0) : known;
   // Nor has a protocol run out of time that shows nothing to wait for.
   const isUnknown = (watchesOn || isUnread) && last.expectation.state === 'open';
-  const result = isUnknown ? { ...last, expectation: { ...last.expectation, state: 'unknown' as const } } : last;
+  let result = isUnknown ? asUnknown(last) : last;
+  const isStale = result.expectation.state === 'held' && elapsedMs() >= withinMs && cluster.isBehind();
   const isJudged = hasClusterStarted(start) && interruption.receivedSignal() === null;
   watch.flush();
   if (isJudged && options.json !== true) printExpectation(result);
@@ -161,6 +159,8 @@ async function judgeCluster(
 
   watch.flush();
   const verdict = watch.finish();
+  // The records that were unread at the time limit may have undone the outcome.
+  if (isStale && watch.result(null).expectation.state !== 'held') result = asUnknown(watch.result(null));
   if (keptPath !== null) {
     const names = new Set(verdict.violations.map(({ property }) => property));
     printNotice(
@@ -184,6 +184,11 @@ async function judgeCluster(
   return exitCodeOf(verdict, result);
 }
 
+const asUnknown = (result: RunResult): RunResult => ({
+  ...result,
+  expectation: { ...result.expectation, state: 'unknown' },
+});
+
 /** Looking more often whether a paused cluster has gone on would be a waste. */
 const pausedCheckIntervalMs = 50;
 
@@ -197,6 +202,20 @@ function afterRunningFor(runningMs: () => number, ms: number, call: () => void):
   };
   let timer = setTimeout(check, ms).unref();
   return () => clearTimeout(timer);
+}
+
+/** Like `afterRunningFor`, but it also waits for the records up to then, which may give a reason to cancel it. */
+function afterTraceOf(cluster: OwnedClusterSession, ms: number, call: () => void): () => void {
+  let isCancelled = false;
+  const callInTurn = async (): Promise<void> => {
+    await cluster.whenComplete();
+    if (!isCancelled) call();
+  };
+  const cancel = afterRunningFor(() => cluster.runningMs(), ms, callInTurn);
+  return () => {
+    isCancelled = true;
+    cancel();
+  };
 }
 
 const hasClusterStarted = (start: Awaited<OwnedClusterSession['ready']> | EndingSignal): boolean =>
