@@ -59,6 +59,8 @@ export type HostedLayout = {
    * requirement is that some requests succeed.
    */
   readonly availability?: number;
+  /** If present, each node is down for a while, and this many others must serve the clients meanwhile. */
+  readonly nodesNeeded?: number;
   /** The model that transactions are judged by. If absent: `strict-serializable`. */
   readonly consistencyModel?: string;
 };

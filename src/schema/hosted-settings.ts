@@ -41,6 +41,12 @@ export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout
 
 export const nodeCountMax = 100;
 
+/**
+ * How long the remaining nodes have to serve their clients again. That is enough for several elections with timeouts of
+ * 4 s, and for a client's own timeout after them.
+ */
+export const outageLimitMs = 30_000;
+
 /** Limits for the `kafka` workload and for the workloads that run transactions. */
 export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */

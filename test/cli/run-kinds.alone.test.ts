@@ -115,7 +115,7 @@ const kinds: readonly Kind[] = [
     words: 'grade',
     reaching:
       '--seed --workload --bin --node-count --consistency-models --only --csv --junit --recordings --time-limit ' +
-      '--config --may-leave',
+      '--config --may-leave --nodes-needed',
   },
   { words: 'node', reaching: '--disk --script' },
   { words: 'course', reaching: '--log-level --seed' },

@@ -154,8 +154,11 @@ export const verdictDelayMaxMs = 1_500;
 
 export type ExpectationState = {
   readonly state: 'open' | 'held' | 'failed';
-  /** Set if a hosted run failed for a reason other than slowness: a program exited, or answered with errors. */
-  readonly cause?: 'crash' | 'refusals';
+  /**
+   * Set if a hosted run failed for a reason other than slowness: a program exited, answered with errors, or served only
+   * while no node was down.
+   */
+  readonly cause?: 'crash' | 'refusals' | 'outage';
   /** Set by a protocol that explains its failures itself. Null if it has no explanation. */
   readonly why?: string | null;
   /** One sentence about the result so far. */

@@ -13,6 +13,7 @@ import type { Preset } from '../../schema/preset.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { shortenedText } from '../../checker/verdict/violations.js';
 import { canonicalJson, parseBody } from './operation.js';
+import { type FailedOutage, OutageWatch, servedCount } from './outages.js';
 import { askedProgram } from '../../views/trace/step.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
@@ -22,6 +23,7 @@ type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';
 const countedErrorsMax = 100;
 
 export class HostedAnswerTracker {
+  readonly #outages = new OutageWatch();
   #requestCount = 0;
   readonly #outcomeCounts: { [Name in RequestOutcome]: number } = { fulfilled: 0, refused: 0, silent: 0, absent: 0 };
   readonly #pendingRequests = new Map<string, PendingRequest>();
@@ -33,6 +35,7 @@ export class HostedAnswerTracker {
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
 
   fold(record: TraceRecord): void {
+    this.#outages.fold(record);
     if (record.kind === 'process' && record.event.type === 'exited' && !record.event.expected) {
       this.#crash ??= { node: record.subject, exitText: formatExit(record.event) };
     }
@@ -95,6 +98,16 @@ export class HostedAnswerTracker {
     const cause = refused > 0 && silent + absent === 0 ? ({ cause: 'refusals' } as const) : {};
     if (fulfilled === 0 && this.#requestCount > 0) return { state: 'failed', ...cause, text };
     const problem = this.#problemOfEnd(label) ?? this.#problemOfShare(configuration.guests?.availability);
+    const { failure, untested } = this.#outages;
+    if (failure !== null) {
+      // If they served both before and after, a slow machine does not explain it.
+      const isProven = failure.wasServing && problem === null;
+      return { state: 'failed', ...(isProven ? { cause: 'outage' } : {}), text: outageText(failure, label) };
+    }
+    if (problem === null && untested.size > 0) {
+      const nodes = formatList([...untested].map(label));
+      return { state: 'open', text: `the nodes have not yet served their clients without ${nodes}; ${text}` };
+    }
     return problem === null
       ? { state: 'held', text: refused === 0 ? text : `${textWith('')} (some errors are allowed)` }
       : { state: 'failed', ...cause, text: `${problem}. In the whole run, ${text}` };
@@ -122,6 +135,15 @@ export class HostedAnswerTracker {
     if (finals.length === 0 || finals.some(([, outcome]) => outcome === 'fulfilled')) return null;
     return 'the last request to each node got an error, although all faults had ended';
   }
+}
+
+function outageText({ dead, durationMs, successCount }: FailedOutage, label: (node: NodeId) => string): string {
+  const outage = `with ${formatList(dead.map(label))} down for ${Math.round(durationMs / 1_000)} s`;
+  if (successCount === 0) return `${outage}, no request to the other nodes succeeded`;
+  return (
+    `${outage}, ${formatQuantity(successCount, 'request')} succeeded, but no client had ${servedCount} successes ` +
+    'with a write among them and no timeout between them'
+  );
 }
 
 function answeredShareText(fulfilled: number, asked: number): string {

@@ -37,7 +37,7 @@ type PendingRequest = {
 };
 
 /** Time after which the outcome of a request counts as unknown, even if an answer arrives later. */
-const answerTimeoutMs = 5_000;
+export const answerTimeoutMs = 5_000;
 
 // The answers that a client records if the program gave none.
 const timeoutAnswer: MessageBody = { type: 'error', code: 0, text: `no answer within ${answerTimeoutMs / 1_000} s` };

@@ -28,7 +28,7 @@ import { RunCostFold, runCostSentence } from '../../views/trace/run-cost.js';
 import { formatQuantity, formatThousands } from '../../views/words/words.js';
 import { mayFaultsBlockRequests, TrafficMonitor } from './advice.js';
 import { ClientLoad } from '../clients/client-load.js';
-import { HostedClient, isSyntheticAnswer } from '../clients/clients.js';
+import { answerTimeoutMs, HostedClient, isSyntheticAnswer } from '../clients/clients.js';
 import { deliverToProgram, deliverToService, readOutput } from '../clients/routing.js';
 import { EarlyMessages } from './early-messages.js';
 import { createHostedCluster, type HostedCluster } from './hosted-cluster.js';
@@ -51,6 +51,8 @@ import {
 } from '../programs/init.js';
 import { invalidLineReport } from '../programs/line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
+import { runOutages } from './outages.js';
+import { OutageWatch } from '../check/outages.js';
 import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
 import { type HostedRunPlan, presetOfPlan, topologyRequest } from './plan.js';
 import { truncateText } from '../../views/words/printable.js';
@@ -103,10 +105,13 @@ class HostedSession {
   readonly #load: ClientLoad;
   readonly #traffic: TrafficMonitor;
   readonly #cost = new RunCostFold();
+  readonly #outages = new OutageWatch();
   /** Client requests that have reached a program. */
   readonly #deliveredRequests = new WeakSet<HostedEnvelope>();
   /** Warnings that were already shown. Each warning is shown only once. */
   readonly #reported = new Set<string>();
+  /** When a fault that can block requests was last seen in force. */
+  #blockedAtMs = Number.NEGATIVE_INFINITY;
   #phase: 'starting' | 'running' | 'finishing' = 'starting';
 
   constructor(plan: HostedRunPlan, options: HostedRunOptions, teardown: Teardown) {
@@ -117,7 +122,10 @@ class HostedSession {
     this.#run = new HostedRun(preset, options, teardown);
     this.#traffic = new TrafficMonitor(plan.nodes);
     this.#run.subscribe((records) => {
-      for (const record of records) this.#cost.fold(record);
+      for (const record of records) {
+        this.#cost.fold(record);
+        this.#outages.fold(record);
+      }
     });
 
     const nodes = (configuration.guests?.nodes ?? []).map(
@@ -160,14 +168,13 @@ class HostedSession {
         .filter(({ node }) => configuration.clients.includes(node))
         .map((client, index) => [client.node, this.#createClient(client, nodes[index % nodes.length] as HostedNode)]),
     );
-    const random = randomFor(1);
     this.#load = new ClientLoad({
       run: this.#run,
       clients: [...this.#clients.values()],
       programs: nodes,
       workload: createWorkload(plan.workload, randomFor(2), plan.workloadSizes),
       requestsPerSecond: plan.requestsPerSecond,
-      random,
+      random: randomFor(1),
       onRequest: () => this.#traffic.countRequest(),
     });
     const nemesis = createNemesis(plan.nemesis, configuration.guests?.nodes ?? [], randomFor(3));
@@ -192,13 +199,15 @@ class HostedSession {
           runNemesis({
             nemesis,
             intervalMs: plan.nemesisIntervalMs,
-            random,
+            // How many numbers the clients draw depends on the programs, so the faults have their own.
+            random: randomFor(4),
             schedule: (ms, act) => this.#run.schedule(ms, act),
             isActive: () => this.#phase === 'running',
             request: (request) => this.cluster.request(request),
           });
         }
-        if (plan.timeLimitMs !== null) this.#finishAfter(plan.timeLimitMs);
+        if (plan.nodesNeeded !== undefined) void this.#finishAfterOutages(plan.nodesNeeded, randomFor(5));
+        else if (plan.timeLimitMs !== null) this.#finishAfter(plan.timeLimitMs);
         return null;
       },
       restart: (node, wipe) => this.#restart(node, wipe),
@@ -403,22 +412,42 @@ class HostedSession {
       const size = `${formatThousands(Math.ceil(program.unreadBytes / 1_000))} kB`;
       this.#run.note('warning', `${name} reads its standard input too slowly: ${size} of messages are still unread`);
     }
-    const states = this.#programs.nodes.map((each) => ({
-      isUp: each.isUp,
-      isPaused: each.program?.isPaused === true,
-    }));
-    if (mayFaultsBlockRequests(this.#network.faultSettings, states)) return;
+    this.#watchFaults();
+    // The fault that swallowed the request may be over by now.
+    if (this.#run.nowMs() - this.#blockedAtMs <= answerTimeoutMs + trafficCheckIntervalMs) return;
     const advice = 'To reduce the load, resend messages less often, run fewer nodes or lower --rate';
     this.#run.noteProcessorShortage(`. The nodes send ${this.#traffic.trafficText()}. ${advice}`);
   }
 
+  #watchFaults(): void {
+    const states = this.#programs.nodes.map((each) => ({
+      isUp: each.isUp,
+      isPaused: each.program?.isPaused === true,
+    }));
+    if (mayFaultsBlockRequests(this.#network.faultSettings, states)) this.#blockedAtMs = this.#run.nowMs();
+  }
+
   #watchTraffic(): void {
+    this.#watchFaults();
     const sinceMs = this.#run.nowMs();
     this.#run.schedule(trafficCheckIntervalMs, () => {
       const flood = this.#traffic.trafficWarning(this.#run.nowMs() - sinceMs);
       if (flood !== null) this.#run.note('warning', flood);
       this.#watchTraffic();
     });
+  }
+
+  async #finishAfterOutages(nodesNeeded: number, random: Random): Promise<void> {
+    const nodes = this.#programs.nodes.map(({ node }) => node);
+    await runOutages({
+      run: this.#run,
+      watch: this.#outages,
+      nodes,
+      nodesNeeded,
+      random,
+      request: (each) => this.cluster.request(each),
+    });
+    if (!this.#run.isClosed) await this.#finish();
   }
 
   #finishAfter(limitMs: number): void {

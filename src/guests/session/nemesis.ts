@@ -65,7 +65,7 @@ export function createNemesis(names: readonly NemesisName[], nodes: readonly Nod
   };
 }
 
-function shuffle<Item>(items: readonly Item[], random: Random): readonly Item[] {
+export function shuffle<Item>(items: readonly Item[], random: Random): readonly Item[] {
   const left = [...items];
   return items.flatMap(() => left.splice(random.between(0, left.length - 1), 1));
 }

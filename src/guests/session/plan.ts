@@ -44,6 +44,8 @@ export type HostedRunPlan = {
    * Minimum share of requests that must succeed even under faults, from 0 to 1. If it is absent, there is no minimum.
    */
   readonly availability?: number;
+  /** If present, the run consists of the outages of outages.ts, and ends with them instead of at `timeLimitMs`. */
+  readonly nodesNeeded?: number;
   /** The consistency model by which transactions are judged. */
   readonly consistencyModel?: ConsistencyModel;
   readonly workloadSizes?: WorkloadSizes;
@@ -61,6 +63,7 @@ export function presetOfPlan(plan: HostedRunPlan): Preset {
   const names = [...nodeNames, ...clients.map((_, index) => `c${index + 1}`)];
   const asked = {
     ...(plan.availability === undefined ? {} : { availability: plan.availability }),
+    ...(plan.nodesNeeded === undefined ? {} : { nodesNeeded: plan.nodesNeeded }),
     ...(plan.consistencyModel === undefined || !plan.workload.startsWith('txn')
       ? {}
       : { consistencyModel: plan.consistencyModel }),

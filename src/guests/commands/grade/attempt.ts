@@ -19,10 +19,10 @@ export type Attempt = {
    */
   readonly state: 'passed' | 'failed' | 'wrong' | 'unknown' | 'not started' | 'too busy';
   /**
-   * Why the attempt failed: the violated property, `crash` if a program exited by itself, or `late` if the programs may
-   * just have been too slow.
+   * Why the attempt failed: the violated property, `crash` if a program exited by itself, `outage` if the programs
+   * served only while no node was down, or `late` if they may just have been too slow.
    */
-  readonly cause: PropertyName | 'crash' | 'late' | null;
+  readonly cause: PropertyName | 'crash' | 'outage' | 'late' | null;
   /** One sentence that says why the test was not passed, or an empty text. */
   readonly reason: string;
   /** Warnings about the programs. */
@@ -104,7 +104,8 @@ export async function runAttempt(
     if (expectation.state !== 'held') {
       const isUnnamed = crash !== undefined && expectation.cause !== 'crash';
       const reason = printable(isUnnamed ? `${crash}; ${expectation.text}` : expectation.text);
-      return { state: 'failed', cause: hasCrashed ? 'crash' : 'late', reason, ...details };
+      const cause = expectation.cause === 'outage' ? 'outage' : 'late';
+      return { state: 'failed', cause: hasCrashed ? 'crash' : cause, reason, ...details };
     }
     if (state === 'unknown') return { state, cause: 'late', reason: printable(unknown[0] ?? ''), ...details };
     return { state: 'passed', cause: null, reason: '', ...details };
@@ -132,6 +133,10 @@ export type GradeTest = {
 /** The tests for one kind of submission, and how to start them. See course-kind.ts and node-kind.ts. */
 export type SubmissionKind = {
   readonly tests: readonly GradeTest[];
+  /** All submissions get the faults and requests of this seed. */
+  readonly seed: number;
+  /** Lines for below the table, about what its results mean. */
+  readonly notes: readonly string[];
   prepareSubmission(submission: string): PrepareResult;
 };
 

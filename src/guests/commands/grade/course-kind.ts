@@ -11,7 +11,6 @@ import {
   readCourseFolder,
 } from '../../course/course.js';
 import type { Installation } from '../../../cli/basics/installation.js';
-import { drawSeed } from '../../../system/seed.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type CourseTest = {
@@ -104,16 +103,18 @@ const idleTimeoutMs = 10_000;
 export type CourseGradingOptions = {
   readonly config: string | null;
   readonly allowsExternalTraffic: boolean;
-  readonly seed: number | null;
+  readonly seed: number;
 };
 
 export function createCourseSubmissionKind(
-  { config, allowsExternalTraffic, seed: givenSeed }: CourseGradingOptions,
+  { config, allowsExternalTraffic, seed }: CourseGradingOptions,
   installation: Installation,
 ): SubmissionKind {
   const { guardPath, relayPath, version: programVersion } = installation;
   return {
     tests: Object.entries(courseTests).map(([name, { about }]) => ({ name, about })),
+    seed,
+    notes: [],
     prepareSubmission(submission) {
       const folder = readCourseFolder(submission, config);
       if (!folder.ok) return folder;
@@ -128,7 +129,6 @@ export function createCourseSubmissionKind(
           const clientStartDelayMs = startupDelaysMs[attempt];
           const { values, planOverrides }: CourseTest = courseTests[name as CourseTestName];
           if (clientStartDelayMs === undefined) return null;
-          const seed = givenSeed ?? drawSeed();
           const plan: CoursePlan = {
             ...folder,
             ...harnessClusterPlan,

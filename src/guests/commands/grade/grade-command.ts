@@ -1,11 +1,18 @@
 /** The command `grade`, which runs the same tests on many submissions. */
 import { type Command, Option } from 'commander';
-import { type ConsistencyModel, type HostedWorkloadName, hostedWorkloads } from '../../../schema/hosted-settings.js';
+import {
+  type ConsistencyModel,
+  type HostedWorkloadName,
+  hostedWorkloads,
+  outageLimitMs,
+} from '../../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host-command.js';
 import { reportIgnoredOptions, unlessWorkload } from '../../../cli/basics/ignored-options.js';
 import type { Installation } from '../../../cli/basics/installation.js';
 import { parseSeconds } from '../../../cli/basics/option-parsers.js';
 import type { RunOptions } from '../../../cli/basics/run-options.js';
+import { exitWithUsageError } from '../../../cli/basics/say.js';
+import { drawSeed } from '../../../system/seed.js';
 import type { GradeOptions } from './grade.js';
 
 const helpText = `
@@ -34,6 +41,10 @@ folders instead, use --bin to say which file to run in each folder.
 
 The test "calm" injects no faults. The tests "delay", "loss", "partition",
 "pause" and "kill" each inject the fault that they are named after.
+
+--nodes-needed N adds the test "survive". It kills all but N nodes, which then
+have ${outageLimitMs / 1_000} s to answer requests again. The dead restart with their files intact,
+and others are killed, until each node has been down.
 
 ${workloadsHelpText}
 
@@ -70,6 +81,7 @@ type GradeCommandOptions = GradeOptions & {
   readonly workload?: HostedWorkloadName;
   readonly bin?: string;
   readonly nodeCount: number;
+  readonly nodesNeeded?: number;
   readonly consistencyModels: ConsistencyModel;
 };
 
@@ -89,6 +101,7 @@ export function addGradeCommand(
     )
     .option('--bin <file>', 'with -w: which file to run, if the submissions are folders')
     .option('--node-count <n>', 'with -w: number of nodes', parseNodeCount, 5)
+    .option('--nodes-needed <n>', 'with -w: test that this many nodes answer while the others are down', parseNodeCount)
     .addOption(createConsistencyOption())
     .option('--only <tests>', 'run only these tests, such as loss,catch-up', (text) => text.split(','))
     .option('--csv <file>', 'write the results as CSV to this file')
@@ -105,17 +118,22 @@ export function addGradeCommand(
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
       const { gradeSubmissions, submissionNames } = await import('./grade.js');
       const { seed: seedText } = program.opts<RunOptions>();
-      const seed = seedText === undefined ? null : Number(seedText);
+      const seed = seedText === undefined ? drawSeed() : Number(seedText);
       const isCourse = workload === undefined && bin === undefined;
       const courseOnly = !isCourse && 'it applies only to the course, not with -w or --bin';
       const programsOnly = isCourse && 'it applies only with -w or --bin';
+      const isLeftOut = own.only?.includes('survive') === false;
       reportIgnoredOptions(command, {
+        nodesNeeded: programsOnly || (isLeftOut && '--only leaves out the test "survive"'),
         ...{ config: courseOnly, mayLeave: courseOnly, nodeCount: programsOnly },
         consistencyModels: unlessWorkload(workload ?? '', 'txn-*'),
       });
       if (!isCourse) {
+        const problem = nodesNeededProblem(own);
+        if (problem !== null) return setExitCode(exitWithUsageError(problem));
+        const nodesNeeded = isLeftOut ? null : (own.nodesNeeded ?? null);
         const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
-        const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed } as const;
+        const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed, nodesNeeded } as const;
         const kind = createNodeSubmissionKind(options, installation);
         const programs = programPaths(bin, submissions);
         // If --bin names a file in each folder, the folders name the submissions.
@@ -127,4 +145,14 @@ export function addGradeCommand(
       const courseOptions = { config: config ?? null, allowsExternalTraffic: mayLeave === true, seed };
       setExitCode(await gradeSubmissions(submissions, createCourseSubmissionKind(courseOptions, installation), words));
     });
+}
+
+function nodesNeededProblem({ nodesNeeded, nodeCount, only }: GradeCommandOptions): string | null {
+  if (nodesNeeded === undefined)
+    return only?.includes('survive') ? '--only survive: add --nodes-needed N, to say how many nodes stay up' : null;
+  if (nodesNeeded < nodeCount) return null;
+  return (
+    `--nodes-needed: expected less than the number of nodes (${nodeCount}), so that some can be down, ` +
+    `found ${nodesNeeded}; lower it, or raise --node-count`
+  );
 }

@@ -73,7 +73,9 @@ export async function gradeSubmissions(
     if (csv !== undefined) writeFileSync(csv, gradesCsv(grades, tests));
     if (junit !== undefined) writeFileSync(junit, gradesJunit(grades, tests));
   }
-  process.stdout.write(`${[...formatGrades(grades, tests), '', closingText(grades, tests)].join('\n')}\n`);
+  const seedText = `seed ${kind.seed} chose the faults for all submissions (repeat with --seed ${kind.seed})`;
+  const lines = [...formatGrades(grades, tests), '', ...kind.notes, seedText, closingText(grades, tests)];
+  process.stdout.write(`${lines.join('\n')}\n`);
   const signal = interruption.receivedSignal();
   if (signal !== null) return reportInterruption(signal);
   const left = grades.filter((each) => countPassed(each) < tests.length);

@@ -3,9 +3,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { noFault } from '../../../faults/settings.js';
 import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
-import type { ConsistencyModel, HostedWorkloadName } from '../../../schema/hosted-settings.js';
+import { type ConsistencyModel, type HostedWorkloadName, outageLimitMs } from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
-import { drawSeed } from '../../../system/seed.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
@@ -36,16 +35,22 @@ export type NodeGradingOptions = {
   readonly workload: HostedWorkloadName;
   readonly nodes: number;
   readonly consistencyModel: ConsistencyModel;
-  readonly seed: number | null;
+  readonly seed: number;
+  /** Fewer than `nodes`. Null leaves out the test `survive`. */
+  readonly nodesNeeded: number | null;
 };
 
 export function createNodeSubmissionKind(
-  { workload, nodes, consistencyModel, seed }: NodeGradingOptions,
+  { workload, nodes, consistencyModel, seed, nodesNeeded }: NodeGradingOptions,
   installation: Installation,
 ): SubmissionKind {
   const { guardPath, version: programVersion } = installation;
+  const survive = nodesNeeded === null ? null : survivalTest(nodes, nodesNeeded);
+  const tests: { readonly [name: string]: NodeTest } = { ...nodeTests, ...(survive && { survive }) };
   return {
-    tests: Object.entries(nodeTests).map(([name, { about }]) => ({ name, about })),
+    seed,
+    notes: [survive === null ? untestedText(nodes) : `in the test "survive", ${survive.about}`],
+    tests: Object.entries(tests).map(([name, { about }]) => ({ name, about })),
     prepareSubmission(submission) {
       const start = startCommandOf(submission);
       if (typeof start === 'string') return { ok: false, reason: start };
@@ -54,7 +59,6 @@ export function createNodeSubmissionKind(
         isConclusiveCause: (_name, cause) => !slownessViolations.includes(cause),
         startTest(name, attempt) {
           if (attempt > 0) return null;
-          const { planOverrides }: NodeTest = nodeTests[name as keyof typeof nodeTests];
           const plan: HostedRunPlan = {
             bin: submission,
             ...start,
@@ -69,14 +73,27 @@ export function createNodeSubmissionKind(
             nemesis: [],
             nemesisIntervalMs: 2_000,
             topology: 'grid',
-            seed: seed ?? drawSeed(),
-            ...planOverrides,
+            seed,
+            ...tests[name]?.planOverrides,
           };
           return hostPrograms(plan, { guardPath, programVersion });
         },
       };
     },
   };
+}
+
+const survivalTest = (nodes: number, nodesNeeded: number): NodeTest => ({
+  about:
+    `each node is down for a while, ${nodes - nodesNeeded} at a time, ` +
+    `and the other ${nodesNeeded} must answer within ${outageLimitMs / 1_000} s`,
+  planOverrides: { nodesNeeded },
+});
+
+function untestedText(nodes: number): string {
+  // A majority of fewer than three nodes is all of them.
+  const options = nodes < 3 ? '--node-count 3 --nodes-needed 2' : `--nodes-needed ${Math.floor(nodes / 2) + 1}`;
+  return `not tested: whether the other nodes answer while some are down. To test that, use ${options}`;
 }
 
 /** Returns the path of each submission's program. `bin` is the value of --bin. */
