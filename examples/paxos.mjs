@@ -149,10 +149,14 @@ class Paxos {
   }
 }
 
+const nodeCount = 3;
+
 /** @type {Protocol<Paxos, Disk>} */
 export default {
   paxosTuiFormat: 2,
-  nodes: 3,
+  nodes: nodeCount,
+  // The search leaves the other nodes down for good, and these must still do the work.
+  nodesNeeded: Math.floor(nodeCount / 2) + 1,
   create: (id, nodes, disk, host) => new Paxos(id, nodes, disk, host),
   // The client asks only for what you type.
   requests: [],

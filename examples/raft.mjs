@@ -226,6 +226,8 @@ const leaders = (nodes) => nodes.filter((node) => node.role === 'leader');
 export default {
   paxosTuiFormat: 2,
   nodes: nodeCount,
+  // The search leaves the other nodes down for good, and these must still do the work.
+  nodesNeeded: Math.floor(nodeCount / 2) + 1,
   create: (id, nodes, disk, host) => new Raft(id, nodes, disk, host),
   clients,
   // The clients' answers must be those that this model gives, in some order of their requests.

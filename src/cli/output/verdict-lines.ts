@@ -25,13 +25,16 @@ export function printExpectation(result: RunResult): void {
   process.stdout.write(`${printable(expectationText(result))}\n`);
 }
 
+/** `caveat` is the rest of the sentence that reports a violation. */
+type FinalResult = RunResult & { readonly caveat?: string };
+
 /** Prints the final verdict. It is the last output, so `tail` shows it. */
-export function printResult(verdict: Verdict, result: RunResult, seedText: string, options: RunOptions): void {
+export function printResult(verdict: Verdict, result: FinalResult, seedText: string, options: RunOptions): void {
   const { notChecked, progress = { state: 'holds' } } = verdict;
   const checked = verdict.checked.filter((name) => name !== 'progress' || progress.state === 'holds');
   const safety = {
     holds: 'safety holds: no property was violated',
-    violated: violatedText(verdict.violations, verdict.violationCount),
+    violated: violatedText(verdict.violations, verdict.violationCount) + (result.caveat ?? ''),
     unknown: `safety ${verdict.isCheckSwitchedOff === true ? 'was not checked' : 'is unknown'}: ${verdict.unknown[0]}`,
   }[verdict.state];
   const unchecked =

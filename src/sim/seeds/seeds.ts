@@ -73,7 +73,7 @@ const warningsMax = 20;
 
 /** Does the runs of one seed. Only work that is left undone does not end the seed: its next run may violate safety. */
 export function trySeed<Failure, Mode>(
-  modes: readonly Mode[],
+  modes: Iterable<Mode>,
   runIn: (mode: Mode) => SeedRun<Failure>,
   repetition: Repetition,
 ): SeedsReport<Failure> {

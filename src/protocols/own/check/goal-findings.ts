@@ -79,6 +79,8 @@ export class GoalFindings {
     this.#judge.fold(record);
     const isBoot = record.kind === 'step' && record.input.type === 'boot';
     if (isBoot) this.#unstarted.delete(record.node);
+    // A node that dies during its first disk write never reports that step.
+    if (record.kind === 'process' && record.event.type === 'exited') this.#unstarted.delete(record.subject);
     const hasFaultEnded =
       isBoot ||
       (record.kind === 'process' && record.event.type === 'resumed') ||

@@ -67,6 +67,10 @@ export class OwnProtocolOutcome {
     return this.#checks.invariants.length > 0;
   }
 
+  get answeredCount(): number {
+    return this.#answeredIds.size;
+  }
+
   get hasOpenRequest(): boolean {
     return this.#answeredIds.size < this.#checks.requests;
   }

@@ -6,13 +6,31 @@ import { noModelText } from '../view/own-protocol-words.js';
 type Counted = { readonly sightings: Partial<RunCounts> };
 
 /** Each follows "a run with". */
-export const runKindNames = { swarm: 'random faults', strokes: 'random steps', turns: 'turns' } as const;
+export const runKindNames = {
+  swarm: 'random faults',
+  strokes: 'random steps',
+  turns: 'turns',
+  deaths: 'nodes down for good',
+} as const;
 
 export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs: number } {
   const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0, modelled = 0, unmodelled = 0 } = sightings;
-  const { turns = 0, replays = 0, skippedSteps = 0 } = sightings;
-  const runs = swarm + strokes + turns + replays;
-  return { runs, replays, skippedSteps, swarm, strokes, turns, undecided, unchecked, modelled, unmodelled };
+  const { turns = 0, deaths = 0, clocked = 0, replays = 0, skippedSteps = 0 } = sightings;
+  const runs = swarm + strokes + turns + deaths + replays;
+  return {
+    runs,
+    replays,
+    skippedSteps,
+    swarm,
+    strokes,
+    turns,
+    deaths,
+    clocked,
+    undecided,
+    unchecked,
+    modelled,
+    unmodelled,
+  };
 }
 
 export function isNothingChecked(report: Counted): boolean {
@@ -20,15 +38,24 @@ export function isNothingChecked(report: Counted): boolean {
   return runs > 0 && unchecked === runs;
 }
 
-export function protocolSummary(
-  report: Counted & { readonly name: string; readonly seeds: number; readonly failed: number },
-  seedsAsked: number,
-): readonly string[] {
+type Summed = Counted & { readonly name: string; readonly seeds: number; readonly failed: number };
+
+export const protocolSummary = (report: Summed, seedsAsked: number): readonly string[] => [
+  ...resultLines(report, seedsAsked),
+  ...clockLines(report),
+];
+
+export const clockLines = (report: Summed): readonly string[] =>
+  report.failed === 0 && runCountsOf(report).clocked > 0
+    ? ['The file reads host.now(), and all nodes shared one clock. Clocks that differ or drift were not tested.']
+    : [];
+
+function resultLines(report: Summed, seedsAsked: number): readonly string[] {
   const { name, seeds, failed } = report;
   const counts = runCountsOf(report);
   const { undecided, unchecked, modelled, unmodelled, replays, skippedSteps } = counts;
   const skipped = skippedSteps === 0 ? '' : ` (${formatQuantity(skippedSteps / replays, 'step')} skipped)`;
-  const kinds = (['swarm', 'strokes', 'turns'] as const)
+  const kinds = (['swarm', 'strokes', 'turns', 'deaths'] as const)
     .filter((kind) => counts[kind] > 0)
     .map((kind) => `${formatQuantity(counts[kind], 'run')} with ${runKindNames[kind]}`);
   const part = seeds < seedsAsked ? ` (${formatThousands(seeds)} of ${formatThousands(seedsAsked)} seeds)` : '';

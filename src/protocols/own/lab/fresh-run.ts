@@ -42,7 +42,7 @@ export class FreshJudge {
   ): WithCopies<{ readonly failure: ProtocolFailure; readonly trial: Trial } | null> {
     if (found?.verdict.state !== 'violated') return null;
     if (this.#standing.some((verdict) => violatesAlike(setup.protocol, verdict, found.verdict))) return null;
-    const trial = yield* freshTrial((copy) => runTrial({ ...setup, ...copy }, found.mode, how));
+    const trial = yield* freshTrial((copy) => runTrial({ ...setup, ...copy }, found, how));
     const { verdict, outcome } = trial?.run ?? found;
     if (verdict.state === 'violated') this.#standing.push(verdict);
     return trial && { trial, failure: { ...found, verdict, outcome, isUnrepeated: verdict.state !== 'violated' } };

@@ -6,6 +6,17 @@ import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../
 import { assumptionsOf } from '../core/assumptions.js';
 import { isPrinted } from '../../../paxos/printed-lines.js';
 import { clientsOf } from '../core/client-requests.js';
+import {
+  type Death,
+  type DeathShare,
+  deathsOfSeed,
+  faultsOfDeaths,
+  hasGoalOrRequests,
+  spareCountOf,
+} from './deaths.js';
+import { isStalled, stallOf } from './stall.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { UserProtocol } from '../core/user-protocol.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runInTurns, runProtocol, walkProtocol } from './run-protocol.js';
 import { lastingHistoryOf } from './moves.js';
@@ -66,9 +77,17 @@ export function idleFaultsOf(run: ProtocolRun, { events, lasting }: ProtocolFaul
 /** `isByHand` means that `run` has only the steps that the violation needs, and that all other messages were lost. */
 export type ShrunkRun = { readonly run: ProtocolRun; readonly isByHand: boolean };
 
-/** Whether the run violates a property, or leaves work undone in a search. */
+/** The nodes that are down in a stall, if the file claims to do without them. */
+export function spareNodesOfStall(protocol: UserProtocol, run: ProtocolRun): readonly NodeId[] {
+  const isOwed = spareCountOf(protocol) > 0 && hasGoalOrRequests(protocol) && run.obstacles.length === 0;
+  if (!isOwed || !isStalled(run)) return [];
+  return stallOf(run).nodes.flatMap(({ node, status }) => (status === 'down' ? node : []));
+}
+
+/** Whether the run violates a property, or leaves work undone that a search would ask for. */
 export const isShrinkable = (setup: ProtocolSetup, mode: ProtocolRunMode, run: ProtocolRun): boolean =>
   run.verdict.violations.length > 0 ||
+  (mode === 'plain' && spareNodesOfStall(setup.protocol, run).length > 0) ||
   (run.outcome.state === 'failed' && (mode === 'swarm' || (isWalk(mode) && isFailure(setup, mode, run))));
 
 /** Returns null unless the run `isShrinkable`. */
@@ -106,6 +125,8 @@ export type ProtocolSeed = {
   readonly modes: readonly ProtocolRunMode[];
   readonly given: ProtocolFaults;
   readonly repetition: Repetition;
+  /** The runs in which nodes stay down. They come after those of `modes`. */
+  readonly deathShare: DeathShare;
   /** A recording to replay before the seed's own runs. That run has the mode 'plain', so `modes` must not. */
   readonly replay?: Schedule | null;
 };
@@ -121,7 +142,17 @@ export type Trial = {
   readonly shrink: Shrink | null;
 };
 
-export function runTrial(setup: ProtocolSetup, mode: ProtocolRunMode, { given, replay }: ProtocolSeed): Trial {
+/** One of the runs of a seed. With `deaths`, its mode is 'plain'. */
+type TrialPlan = { readonly mode: ProtocolRunMode; readonly deaths?: readonly Death[] };
+
+function* trialPlansOf(setup: ProtocolSetup, { replay, modes, deathShare }: ProtocolSeed): Generator<TrialPlan> {
+  if (replay) yield { mode: 'plain' };
+  for (const mode of modes) yield { mode };
+  for (const deaths of deathsOfSeed(setup, deathShare)) yield { mode: 'plain', deaths };
+}
+
+export function runTrial(setup: ProtocolSetup, { mode, deaths }: TrialPlan, { given, replay }: ProtocolSeed): Trial {
+  if (deaths !== undefined) return runDeathTrial(setup, deaths);
   if (replay && mode === 'plain') return runReplay(setup, replay);
   const run = runInMode(setup, mode, given);
   const counts = { swarm: Number(!isWalk(mode)), strokes: Number(mode === 'strokes'), turns: Number(mode === 'turns') };
@@ -130,6 +161,16 @@ export function runTrial(setup: ProtocolSetup, mode: ProtocolRunMode, { given, r
     counts,
     isFailed: isFailure(setup, mode, run),
     shrink: (progress) => shrinkFailure(setup, mode, run, progress),
+  };
+}
+
+function runDeathTrial(setup: ProtocolSetup, deaths: readonly Death[]): Trial {
+  const run = runProtocol({ ...setup, endsWithWork: true }, faultsOfDeaths(deaths));
+  return {
+    run,
+    counts: { deaths: 1 },
+    isFailed: isFailure(setup, 'plain', run),
+    shrink: (progress) => shrinkFailure(setup, 'plain', run, progress),
   };
 }
 
@@ -148,9 +189,8 @@ function runReplay(setup: ProtocolSetup, schedule: Schedule): Trial {
   };
 }
 
-export type ProtocolFailure = {
+export type ProtocolFailure = TrialPlan & {
   readonly seed: number;
-  readonly mode: ProtocolRunMode;
   readonly verdict: Verdict;
   readonly outcome: ExpectationState;
   /** Set if the seed fails because its two runs differ. It is a sentence with the first step that differs. */
@@ -162,10 +202,20 @@ export type ProtocolFailure = {
 /**
  * The `sightings` of a search: the runs of each kind, runs in which no node decided, runs that checked nothing, and
  * runs with answers that were checked against a model, or had none. With a recording, also its replay and the steps
- * that this skipped.
+ * that this skipped. `deaths` are runs in which nodes stay down, and `clocked` those in which they shared a clock.
  */
 export type RunCounts = Record<
-  'swarm' | 'strokes' | 'turns' | 'undecided' | 'unchecked' | 'modelled' | 'unmodelled' | 'replays' | 'skippedSteps',
+  | 'swarm'
+  | 'strokes'
+  | 'turns'
+  | 'deaths'
+  | 'clocked'
+  | 'undecided'
+  | 'unchecked'
+  | 'modelled'
+  | 'unmodelled'
+  | 'replays'
+  | 'skippedSteps',
   number
 >;
 
@@ -177,11 +227,13 @@ export function runProtocolSeed(
   how: ProtocolSeed,
   onRun?: (trial: Trial) => void,
 ): SeedsReport<ProtocolFailure> {
-  const [{ seed }, { modes, given, repetition }] = [whole, how];
-  // Only `onRun` and the comparison of two runs read the states. A failure is run again before it is shown.
-  const setup = { ...whole, skipsStates: onRun === undefined && repetition === 'none' };
-  const runIn = (mode: ProtocolRunMode): SeedRun<ProtocolFailure> => {
-    const trial = runTrial(setup, mode, how);
+  const { seed } = whole;
+  const { given, repetition } = how;
+  const runIn = (plan: TrialPlan): SeedRun<ProtocolFailure> => {
+    const isRepeated = repetition === 'fails' || (repetition === 'warns' && plan.deaths === undefined);
+    // Only `onRun` and the comparison of two runs read the states. A failure is run again before it is shown.
+    const setup = { ...whole, skipsStates: onRun === undefined && !isRepeated };
+    const trial = runTrial(setup, plan, how);
     const { run } = trial;
     const { verdict, outcome, events, warningTopics } = run;
     const warnings = verdict.leftAssumptions === undefined ? run.warnings : [leftWarning, ...run.warnings];
@@ -191,20 +243,21 @@ export function runProtocolSeed(
       unchecked: Number(verdict.state === 'unknown'),
       modelled: Number(run.answers === 'checked'),
       unmodelled: Number(run.answers === 'no-model'),
+      ...(run.hasReadClock && setup.protocol.nodes > 1 ? { clocked: 1 } : {}),
     };
-    const failure = trial.isFailed ? { seed, mode, verdict, outcome, difference: null } : null;
+    const failure = trial.isFailed ? { seed, ...plan, verdict, outcome, difference: null } : null;
     onRun?.(trial);
     const repeat = (): ReturnType<SeedRun<ProtocolFailure>['repeat']> => {
       // A failure is reported as it is, and it may have taken long.
-      const differing = failure === null ? firstDifference(run, runTrial(setup, mode, how).run) : null;
+      const differing = isRepeated && failure === null ? firstDifference(run, runTrial(setup, plan, how).run) : null;
       if (differing === null) return null;
       const text = differenceText(seed, differing, run);
-      return { text, failure: { seed, mode, verdict, outcome, difference: text } };
+      return { text, failure: { seed, ...plan, verdict, outcome, difference: text } };
     };
     const idleFaults = idleFaultsOf(run, given);
     return { events, decrees: 0, sightings, verdict, warnings, warningTopics, idleFaults, failure, repeat };
   };
-  return trySeed(how.replay ? ['plain', ...modes] : modes, runIn, repetition);
+  return trySeed(trialPlansOf(whole, how), runIn, repetition);
 }
 
 function differenceText(seed: number, record: TraceRecord, { configuration }: ProtocolRun): string {
@@ -219,6 +272,11 @@ function differenceText(seed: number, record: TraceRecord, { configuration }: Pr
     `the protocol is not deterministic: two runs of seed ${seed} first differ at ${time}${step}. ` +
     'Keep all state in the nodes, and use host.random() and host.now() for randomness and time'
   );
+}
+
+/** Whether the run goes another way when it is done again, as it does if nodes share a variable of the module. */
+export function differsWhenRepeated(setup: ProtocolSetup, mode: ProtocolRunMode, run: ProtocolRun): boolean {
+  return firstDifference(run, runInMode(setup, isWalk(mode) ? mode : 'plain', run.faults)) !== null;
 }
 
 /** Returns the first record of `one` that `other` does not have in the same place, or null if the runs are alike. */

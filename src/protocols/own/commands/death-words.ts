@@ -1,0 +1,68 @@
+/** What `sim` says about nodes that stay down. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { secondsOf } from '../../../sim/traffic-words.js';
+import { ownCommand } from '../../../system/own-command.js';
+import { formatList, formatQuantity, shellQuoted } from '../../../views/words/words.js';
+import { assumptionsOf } from '../core/assumptions.js';
+import { requestCountOf, requestListsOf } from '../core/client-requests.js';
+import { formatOf } from '../core/file-format.js';
+import { goalOf, nodesNeededOf, type UserProtocol } from '../core/user-protocol.js';
+import { type Death, hasGoalOrRequests, spareCountOf } from '../lab/deaths.js';
+import type { ProtocolSetup } from '../lab/run-protocol.js';
+import { type TriedDeath, triedNodesMax, worstDeathOf } from '../lab/worst-death.js';
+
+export const nodesText = (nodes: readonly NodeId[]): string =>
+  formatList(nodes.toSorted((a, b) => a - b).map((node) => `n${node}`));
+
+export function deathsCommandOf(file: string, seed: number, deaths: readonly Death[]): string {
+  const kills = deaths.map(({ node, atMs }) => `{at: ${atMs}ms, kill: n${node}}`).join(', ');
+  return `${ownCommand} ${shellQuoted(['sim', file, '--seed', String(seed), '--set', `faults=[${kills}]`])}`;
+}
+
+/** Says why a stall counts although these nodes are down. */
+export function owedWithoutText(protocol: UserProtocol, dead: readonly NodeId[]): string {
+  const duties = [
+    ...(requestCountOf(requestListsOf(protocol)) > 0 ? ['all requests must be answered'] : []),
+    ...(goalOf(protocol) === null ? [] : ['goal must hold']),
+  ];
+  return `nodesNeeded is ${nodesNeededOf(protocol)}, so ${formatList(duties)} without ${nodesText(dead)}`;
+}
+
+/** The line that a passing search adds if it has left no node down. It does the runs that this takes. */
+export function survivalLines(setup: ProtocolSetup): readonly string[] {
+  const { protocol, name, seed } = setup;
+  if (!hasGoalOrRequests(protocol))
+    return spareCountOf(protocol) === 0 ? [] : ['nodesNeeded was not tested. To test it, export a goal or requests.'];
+  if (nodesNeededOf(protocol) !== null || protocol.nodes === 1 || assumptionsOf(protocol).nodesDownMax === 0) return [];
+  const worst = worstDeathOf(setup);
+  const { death, ending } = worst;
+  const part =
+    protocol.nodes > triedNodesMax ? ` (only the first ${triedNodesMax} of ${protocol.nodes} nodes were tried)` : '';
+  const mark = formatOf(protocol) === 1 ? ' and paxosTuiFormat = 2' : '';
+  const command =
+    ending === 'violated' || ending === 'unknown' ? ` See it: ${deathsCommandOf(name, seed, [death])}` : '';
+  const seen = `With ${deadText(worst)}, ${endingText(protocol, worst)}${part}.`;
+  return [`${seen} If it must survive that, export nodesNeeded${mark}.${command}`];
+}
+
+function deadText({ death: { node, atMs }, ending }: TriedDeath): string {
+  if (ending === 'survived') return 'any one node down for good';
+  return `n${node} down for good${atMs === 0 ? '' : ` from ${secondsOf(atMs)} s`}`;
+}
+
+function endingText(protocol: UserProtocol, { ending, run, answeredCount }: TriedDeath): string {
+  const count = requestCountOf(requestListsOf(protocol));
+  const answered = `${answeredCount} of ${formatQuantity(count, 'request')} ${count === 1 ? 'was' : 'were'} answered`;
+  switch (ending) {
+    case 'violated':
+      return `the property "${run.verdict.violations[0]?.property}" was violated`;
+    case 'unknown':
+      return 'the run could not be judged';
+    case 'unanswered':
+      return answered;
+    case 'goal-missed':
+      return `${count === 0 ? '' : `${answered}, but `}the goal was not reached`;
+    case 'survived':
+      return count === 0 ? 'the goal was reached' : answered;
+  }
+}
