@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type paxos from '../../examples/paxos.mjs';
 import type { UserProtocol } from '../../src/protocols/own/core/user-protocol.js';
+import { deathShareOf, deathsOfSeed, runWithDeaths } from '../../src/protocols/own/lab/deaths.js';
 import { noFaults } from '../../src/protocols/own/lab/protocol-faults.js';
 import { isFailure, runInMode, searchModes } from '../../src/protocols/own/lab/search.js';
 import { requireUserModule } from '../../src/system/user-module.js';
@@ -46,10 +47,14 @@ const upTo = (last: number): number[] => Array.from({ length: last }, (_, index)
 /** Returns the property that `sim --seeds` would report, "unfinished" for another failure, or null. */
 function firstFailure(protocol: UserProtocol, seeds: readonly number[]): string | null {
   for (const seed of seeds) {
+    const setup = { protocol, name: 'changed', seed, watchdog };
     for (const mode of searchModes) {
-      const setup = { protocol, name: 'changed', seed, watchdog };
       const run = runInMode(setup, mode, noFaults);
       if (isFailure(setup, mode, run)) return run.verdict.violations[0]?.property ?? 'unfinished';
+    }
+    for (const deaths of deathsOfSeed(setup, deathShareOf(seed, { first: 1, last: seed }))) {
+      const run = runWithDeaths(setup, deaths);
+      if (isFailure(setup, 'plain', run)) return run.verdict.violations[0]?.property ?? 'unfinished';
     }
   }
   return null;

@@ -72,7 +72,8 @@ Testing with random steps (--strokes):
 Testing with turns (--turns):
   One node of your own protocol acts at a time, and only a bare majority hears
   it. This finds bugs that need rival leaders. For a protocol file, --seeds
-  does all three kinds of run, unless you choose one.
+  does all three kinds of run, unless you choose one. If the file exports
+  nodesNeeded, it also has runs in which the other nodes stay down for good.
 
 Exit codes:
   0    every property held, and the run ended as expected

@@ -3,8 +3,8 @@
  * routes each message to a node, client or service, and warns of common mistakes in the programs.
  *
  * The parts are: processes (hosted-programs.ts, init.ts), network (routing.ts, network.ts), clients (clients.ts,
- * client-load.ts, workloads.ts), services such as key-value stores (services.ts), fault injection (nemesis.ts),
- * recording and clock (hosted-run.ts), and the user's requests (hosted-cluster.ts).
+ * client-load.ts, workloads.ts), services such as key-value stores (services.ts), fault injection (nemesis.ts,
+ * outages.ts), recording and clock (hosted-run.ts), and the user's requests (hosted-cluster.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

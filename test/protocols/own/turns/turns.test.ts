@@ -27,6 +27,7 @@ test.each<[string, ProtocolRunMode, number]>([
   ['px-vote-unsaved', 'turns', 3],
   ['px-vote-no-raise', 'turns', 47],
   ['px-lowest-vote', 'turns', 4],
+  ['px-stale-promise', 'turns', 2008],
   ['px-duplicate-promise', 'turns', 2],
   ['px-promise-from-vote-at-restart', 'turns', 3],
   ['mp-promise-unsaved', 'turns', 3],
