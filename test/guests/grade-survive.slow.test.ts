@@ -13,7 +13,8 @@ function submit(name: string, server: string): string {
   const text = `#!${process.execPath}
     require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
       const { src, dest, body } = JSON.parse(line);
-      const answer = { src: dest, dest: src, body: { type: body.type + '_ok', in_reply_to: body.msg_id, echo: body.echo } };
+      const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, echo: body.echo };
+      const answer = { src: dest, dest: src, body: reply };
       console.log(JSON.stringify(body.type === 'init' || dest === ${server} ? answer : { src, dest: ${server}, body }));
     });`;
   writeFileSync(join(folder, name), text, { mode: 0o755 });

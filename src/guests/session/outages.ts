@@ -1,4 +1,4 @@
-/** Kills all but `nodesNeeded` programs, group after group, until each has been down. check/outages.ts judges the run. */
+/** Kills all but `nodesNeeded` programs, group after group, until each has been down. check/outages.ts judges. */
 import type { Random } from '../../faults/random.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { outageLimitMs } from '../../schema/hosted-settings.js';

@@ -11,7 +11,7 @@ import { type Death, hasGoalOrRequests, spareCountOf } from '../lab/deaths.js';
 import type { ProtocolSetup } from '../lab/run-protocol.js';
 import { type TriedDeath, triedNodesMax, worstDeathOf } from '../lab/worst-death.js';
 
-export const nodesText = (nodes: readonly NodeId[]): string =>
+export const deadNodesText = (nodes: readonly NodeId[]): string =>
   formatList(nodes.toSorted((a, b) => a - b).map((node) => `n${node}`));
 
 export function deathsCommandOf(file: string, seed: number, deaths: readonly Death[]): string {
@@ -25,7 +25,7 @@ export function owedWithoutText(protocol: UserProtocol, dead: readonly NodeId[])
     ...(requestCountOf(requestListsOf(protocol)) > 0 ? ['all requests must be answered'] : []),
     ...(goalOf(protocol) === null ? [] : ['goal must hold']),
   ];
-  return `nodesNeeded is ${nodesNeededOf(protocol)}, so ${formatList(duties)} without ${nodesText(dead)}`;
+  return `nodesNeeded is ${nodesNeededOf(protocol)}, so ${formatList(duties)} without ${deadNodesText(dead)}`;
 }
 
 /** The line that a passing search adds if it has left no node down. It does the runs that this takes. */

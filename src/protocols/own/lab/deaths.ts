@@ -17,14 +17,14 @@ import { shuffled } from './walker.js';
 
 export type Death = { readonly node: NodeId; readonly atMs: number };
 
-/** How many such runs a seed has. 'all' includes those of 'some', so a search of one seed repeats that seed's failure. */
+/** How many such runs a seed has. 'all' includes those of 'some', so a search of one seed repeats its failure. */
 export type DeathShare = 'all' | 'some' | 'none';
 
 /** A short search gets many of these runs, and a long one hardly slows down. */
 export function deathShareOf(seed: number, { first }: SeedRange): DeathShare {
   const index = seed - first;
   if (index % 500 === 0) return 'all';
-  return index < 20 || index % 25 === 0 ? 'some' : 'none';
+  return index < 20 || index % 50 === 0 ? 'some' : 'none';
 }
 
 /** Without either, every node has to decide, which a dead one cannot. */
