@@ -11,17 +11,21 @@ type MonitoredRun = { readonly journal: Journal; readonly merge: RecordMerge; cu
 
 /** How often the monitor learns that time has passed, even if all nodes are silent. */
 const tickIntervalMs = 200;
-/** A call of the monitor has its cost, so records are collected for this long. */
-const batchDelayMs = 20;
-/** In a flood, reading keeps this process so busy that no timer fires. The monitor has to see the flood all the same. */
+/** A user's checks may be slow, so sockets and planned faults get their turn after this time. */
+const sliceMs = 8;
+/** Each call of the monitor has a cost of its own. So while a slice has time left, the next call gets more records. */
+const chunkRecords = { first: 8, growth: 3 };
+/** With more waiting records, this listener is full. */
 const waitingMax = 500;
 
 export class MonitorFeed {
   readonly #monitor: RunMonitor;
   readonly #tickTimer: NodeJS.Timeout;
   readonly #unsubscribe: () => void;
-  readonly #waiting: TraceRecord[] = [];
-  #batchTimer: NodeJS.Timeout | undefined;
+  /** A function is called when the records before it are judged. */
+  readonly #waiting: (TraceRecord | (() => void))[] = [];
+  #nextSlice: NodeJS.Immediate | null = null;
+  #judgedUntilMs = 0;
   #isStopped = false;
 
   constructor(
@@ -37,36 +41,82 @@ export class MonitorFeed {
     });
     this.#unsubscribe = journal.subscribe((batch) => {
       const records = batch.records();
-      for (const record of records) this.#waiting.push(record);
-      if (records[0]?.kind === 'run' || this.#waiting.length > waitingMax) this.#feed();
-      else this.#batchTimer ??= setTimeout(() => this.#feed(), batchDelayMs);
+      for (const record of records) this.#add(record);
+      if (records[0]?.kind === 'run') this.#work();
+      return this.#waiting.length > waitingMax ? this.whenJudged() : undefined;
     });
-    this.#tickTimer = setInterval(() => merge.inTurn(journal.nowMs(), () => this.#feed()), tickIntervalMs);
+    this.#tickTimer = setInterval(() => merge.inTurn(journal.nowMs(), () => this.#addTick()), tickIntervalMs);
   }
 
   get hasTimeLeft(): boolean {
     return this.#monitor.hasTimeLeft;
   }
 
+  /** The time of the next record to be judged, if one waits. */
+  get waitingFromMs(): number | undefined {
+    return this.#waiting.find((entry) => typeof entry !== 'function')?.atMs;
+  }
+
+  /** Resolves when the journal has the findings about its records so far. */
+  whenJudged(): Promise<void> {
+    return new Promise<void>((resolve) => this.#add(resolve));
+  }
+
   /** Gives the monitor no further records, and no end. */
   stop(): void {
     this.#isStopped = true;
     clearInterval(this.#tickTimer);
-    clearTimeout(this.#batchTimer);
     this.#unsubscribe();
   }
 
   /** Call it when the journal has the exits of all workers. */
   async finish(): Promise<void> {
+    clearInterval(this.#tickTimer);
     await this.run.journal.waitForListeners();
-    this.#feed();
+    this.#addTick();
+    await this.whenJudged();
+    if (!this.#isStopped) this.#monitor.finish();
     this.stop();
-    this.#monitor.finish();
   }
 
-  #feed(): void {
-    clearTimeout(this.#batchTimer);
-    this.#batchTimer = undefined;
-    if (!this.#isStopped) this.#monitor.advance(this.#waiting.splice(0), this.run.merge.passedUntilMs);
+  #addTick(): void {
+    const { passedUntilMs } = this.run.merge;
+    this.#add(() => this.#judge([], passedUntilMs));
+  }
+
+  #add(entry: TraceRecord | (() => void)): void {
+    this.#waiting.push(entry);
+    this.#planSlice();
+  }
+
+  #planSlice(): void {
+    this.#nextSlice ??= setImmediate(() => {
+      this.#nextSlice = null;
+      this.#work();
+    });
+  }
+
+  #work(): void {
+    const untilMs = performance.now() + sliceMs;
+    let count = chunkRecords.first;
+    do {
+      const records: TraceRecord[] = [];
+      for (const entry of this.#waiting.splice(0, count)) {
+        if (typeof entry !== 'function') records.push(entry);
+        else {
+          this.#judge(records.splice(0));
+          entry();
+        }
+      }
+      this.#judge(records);
+      count *= chunkRecords.growth;
+    } while (this.#waiting.length > 0 && performance.now() < untilMs);
+    if (this.#waiting.length > 0) this.#planSlice();
+  }
+
+  #judge(records: readonly TraceRecord[], untilMs = records.at(-1)?.atMs): void {
+    if (untilMs === undefined || this.#isStopped) return;
+    this.#judgedUntilMs = Math.max(this.#judgedUntilMs, untilMs);
+    this.#monitor.advance(records, this.#judgedUntilMs);
   }
 }

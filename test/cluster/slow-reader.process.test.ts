@@ -78,20 +78,19 @@ test('a headless run does not end on an outcome that its unread records have und
   });
   let verdict = '';
   child.stderr.on('data', (text) => (verdict += text));
-  const hasRecovered = () => {
+  const hasRestarted = () => {
     try {
       const name = readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((each) =>
         each.endsWith('due-counts'),
       );
-      return readFileSync(join(folder, name ?? '')).readDoubleLE(16) >= 2;
+      return readFileSync(join(folder, name ?? '')).readDoubleLE(16) > 0;
     } catch {
       return false; // The third process has not started, or the run is over.
     }
   };
-  await until(() => hasRecovered() || verdict !== '', {
-    wanted: 'the second step after the restart',
-    seen: () => verdict,
-  });
+  await until(() => hasRestarted() || verdict !== '', { wanted: 'the restart', seen: () => verdict });
+  const untilMs = performance.now() + 1_500;
+  await until(() => performance.now() > untilMs, { wanted: 'the end of the last watch', seen: () => verdict });
   child.stdout.resume();
   expect((await exit)[0], verdict).toBe(1);
 });

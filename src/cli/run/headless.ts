@@ -208,7 +208,8 @@ function afterRunningFor(runningMs: () => number, ms: number, call: () => void):
 function afterTraceOf(cluster: OwnedClusterSession, ms: number, call: () => void): () => void {
   let isCancelled = false;
   const callInTurn = async (): Promise<void> => {
-    await cluster.whenComplete();
+    // A cluster that ran on meanwhile would leave ever more to check.
+    await (cluster.isBehind() ? cluster.holdUntil?.(async () => {}) : cluster.whenComplete());
     if (!isCancelled) call();
   };
   const cancel = afterRunningFor(() => cluster.runningMs(), ms, callInTurn);

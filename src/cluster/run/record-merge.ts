@@ -16,6 +16,9 @@ export const mergeBounds = {
   batchRecords: 500,
 };
 
+/** Listeners may be slow, so sockets and planned faults get their turn after this time. */
+const sliceMs = 8;
+
 type MergeOptions = {
   readonly backpressure: Backpressure;
   readonly bounds: typeof mergeBounds;
@@ -91,7 +94,7 @@ export class RecordMerge {
     return newestAtMs;
   }
 
-  /** The time of the record that waits only for a full listener; infinite if none does. */
+  /** The time of the record that waits only for the listeners; infinite if none does. */
   get blockedFromMs(): number {
     return this.#earliest()?.entries[0]?.atMs ?? Number.POSITIVE_INFINITY;
   }
@@ -109,12 +112,17 @@ export class RecordMerge {
     this.advance();
   }
 
-  /** Passes on all that has its turn. */
+  /** Passes on what has its turn. */
   advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     try {
-      while (this.#passNext());
+      const untilMs = performance.now() + sliceMs;
+      while (this.#passNext()) {
+        if (performance.now() < untilMs) continue;
+        this.#advanceAfterRoom();
+        break;
+      }
     } finally {
       this.#isAdvancing = false;
     }
