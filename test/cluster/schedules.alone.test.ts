@@ -3,6 +3,7 @@
  * outbox, hub, inbox, merge, journal, hold and feed, with small bounds. Only the machine is faked: its clock, its
  * sockets and its processes. The seed stalls readers and sockets, ends and pauses senders, and quits at any moment.
  */
+// @module-tag slow
 import { EventEmitter } from 'node:events';
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -290,7 +291,7 @@ const kinds = new Set<string>();
 
 test.each(testSeeds(80))(
   'the verdict is true, and each frame a real moment (seed %i)',
-  { tags: 'slow' },
+
   async (seed) => {
     const random = seededRandom(seed);
     const { preset, records } = await simulatedRun(random);
@@ -318,7 +319,7 @@ test.each(testSeeds(80))(
 
 test.skipIf(isFuzzing)(
   'the usual seeds have correct and broken runs, with and without lost records',
-  { tags: 'slow' },
+
   () => {
     for (const verdict of ['holds', 'violated'])
       expect([...kinds]).toEqual(expect.arrayContaining([`${verdict} with loss`, `${verdict} without loss`]));
