@@ -68,6 +68,8 @@ export class WorkerProcess {
   /** The worker's latest connection to the hub. It is open while `#isLinked` is true. */
   #link: WorkerLink | null = null;
   #isLinked = false;
+  readonly #runsUserCode: boolean;
+  #blockedNth = 0;
   #hasBegun = false;
   #hasExited = false;
   /** Set from the request to pause until the process stands still. */
@@ -86,6 +88,7 @@ export class WorkerProcess {
     this.node = options.node;
     this.incarnation = options.incarnation;
     this.plannedCrashes = options.crashes;
+    this.#runsUserCode = (options.protocolFile ?? options.appFile) !== undefined;
     const subprocess = startWorker(workerPath);
     if (subprocess?.pid === undefined) {
       throw new Error(`could not run ${process.execPath} to start node ${options.node}`);
@@ -157,10 +160,13 @@ export class WorkerProcess {
     };
   }
 
-  /** If the worker is to be paused, stops its process at once. */
+  /**
+   * If the worker is to be paused, stops its process at once. A user's code is left to finish its step and block: its
+   * watchdog would count the pause, and it would go on with an old clock.
+   */
   enforcePause(): void {
     if (!this.isPaused) return;
-    this.#pause.enforce();
+    if (!this.#runsUserCode || this.#blockedNth === this.#pause.nth()) this.#pause.enforce();
     this.#finishPause?.();
   }
 
@@ -207,6 +213,7 @@ export class WorkerProcess {
       this.records.handleAnswer(report.atMs);
     } else if (report.type !== 'blocked') this.surroundings.onPauseReport(report);
     else if (report.nth === this.#pause.nth()) {
+      this.#blockedNth = report.nth;
       this.records.excuse();
       this.enforcePause();
     }

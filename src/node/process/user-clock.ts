@@ -26,7 +26,8 @@ export class UserClock {
   }
 
   setTimer(delayMs: number, expire: () => void): void {
-    const dueAtMs = this.readAtMs === 0 ? null : this.nowMs() + Math.floor(delayMs);
+    // No new reading: the process may have been stopped since the step, and may have missed holds.
+    const dueAtMs = this.readAtMs === 0 ? null : this.#scaledMs + Math.floor(delayMs);
     const expireInTime = (): void => {
       const leftMs = dueAtMs === null ? 0 : dueAtMs - this.nowMs();
       if (leftMs > 0) this.scheduler.setTimer(leftMs, expireInTime);

@@ -1,4 +1,5 @@
-/** A worker that is asked to stop gets more time while its last records keep arriving, but not for ever. */
+/** How much time a worker gets after it is asked to stop or to pause. */
+import { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -10,15 +11,11 @@ import { WorkerProcess } from '../../../src/cluster/workers/worker-process.js';
 
 const ignore = (): void => {};
 
-test.each([
-  { sending: 0, ended: 1 },
-  { sending: 3, ended: 4 },
-  { sending: 100, ended: 10 },
-])('a worker that sends for $sending periods of grace is ended after $ended', ({ sending, ended }) => {
+function startIdleWorker(changes = {}) {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const file = path.join(folder, 'idle.mjs');
   writeFileSync(file, 'setTimeout(() => {}, 60_000);');
-  const options = { node: 0, incarnation: 1, crashes: [] } as never;
+  const options = { node: 0, incarnation: 1, crashes: [], ...changes } as never;
   const merge = new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn: ignore });
   const guard = { addProcess: ignore, removeProcess: ignore };
   const worker = new WorkerProcess(file, options, {
@@ -32,6 +29,15 @@ test.each([
     await worker.exited;
     rmSync(folder, { recursive: true });
   });
+  return worker;
+}
+
+test.each([
+  { sending: 0, ended: 1 },
+  { sending: 3, ended: 4 },
+  { sending: 100, ended: 10 },
+])('a worker that sends for $sending periods of grace is ended after $ended', ({ sending, ended }) => {
+  const worker = startIdleWorker();
   let periods = 0;
   worker.attachLink({
     send: ignore,
@@ -48,4 +54,14 @@ test.each([
   worker.afterGrace(1_000, () => endedAfter.push(periods));
   while (++periods < 20) vi.advanceTimersByTime(1_000);
   expect(endedAfter).toEqual([ended]);
+});
+
+test.each([
+  ['our own code gets SIGSTOP', {}, [['SIGSTOP']]],
+  ["a user's code may finish its step", { protocolFile: {} }, []],
+])('if a worker has not blocked in time, %s', async (_name, changes, signals) => {
+  const kill = vi.spyOn(ChildProcess.prototype, 'kill');
+  onTestFinished(() => kill.mockRestore());
+  await new Promise<void>((resolve) => startIdleWorker(changes).pause(resolve));
+  expect(kill.mock.calls).toEqual(signals);
 });

@@ -231,6 +231,13 @@ describe("by the clock that a user's code reads, no timer is early", () => {
     expect(lastedMs).toEqual([1_000, 1_000]);
   });
 
+  test('and setting one long after the step does not move that clock', () => {
+    const { stage, clock } = start();
+    stage.nowMs = 5_000;
+    clock.setTimer(1, () => {});
+    expect(clock.readAtMs).toBe(400);
+  });
+
   test('if the run was slowed down while its node was paused', () => {
     const { stage, clock, lastedMs } = start();
     stage.nowMs = 3_500;
