@@ -9,6 +9,7 @@ type CalledWorker = {
   readonly watermarkMs: number;
   readonly owesAnswer: boolean;
   call(nowMs: number): void;
+  callUnlessSending(nowMs: number): void;
   noteSilence(ms: number): void;
 };
 
@@ -51,7 +52,7 @@ export class RollCall {
     this.#roundAtMs = nowMs;
     for (const worker of this.workers) {
       if (worker.owesAnswer) worker.noteSilence(passedMs);
-      else if (worker.watermarkMs < newestAtMs) worker.call(nowMs);
+      else if (worker.watermarkMs < newestAtMs) worker.callUnlessSending(nowMs);
     }
     this.merge.advance();
   }

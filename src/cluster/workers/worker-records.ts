@@ -21,6 +21,7 @@ export class WorkerRecords {
   #link: WorkerLink | null = null;
   #calledAtMs = 0;
   #silenceMs = 0;
+  #wasSpared = false;
   /** Read a round ago. What a worker that has just woken up has sent since may still be in its socket. */
   #earlierDueCount = 0;
   #nextSequence = 0;
@@ -56,6 +57,7 @@ export class WorkerRecords {
   expect(): void {
     this.#source.isAwaited = true;
     this.#silenceMs = 0;
+    this.#wasSpared = false;
   }
 
   /** The merge goes on without this worker, which has sent all that it will for now. */
@@ -79,6 +81,16 @@ export class WorkerRecords {
     if (!this.#source.isAwaited) return;
     this.#calledAtMs = nowMs;
     this.send({ type: 'roll-call', atMs: nowMs });
+  }
+
+  /**
+   * Records that are on their way will move the watermark anyway. And if the worker died with a call unread, the kernel
+   * would reset its connection, and drop them. They may never come, so a silent worker is spared for one round only.
+   */
+  callUnlessSending(nowMs: number): void {
+    const isSilent = this.#wasSpared && this.#link?.hasWaitingFrames() !== true;
+    this.#wasSpared = !isSilent && this.options.dueCount() > this.#nextSequence;
+    if (!this.#wasSpared) this.call(nowMs);
   }
 
   handleAnswer(calledAtMs: number): void {

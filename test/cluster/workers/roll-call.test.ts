@@ -38,6 +38,18 @@ test('a record waits for one answer, and a cluster at rest is not called', () =>
   expect([send.mock.calls.length, vi.getTimerCount()]).toEqual([1, 0]);
 });
 
+test.each([
+  [true, 0],
+  [false, 1],
+])('a sending worker is called only if nothing arrives (frames wait: %s)', (hasWaitingFrames, calls) => {
+  const { send, report } = start({ dueCount: () => 1, hasWaitingFrames });
+  report('a');
+  vi.advanceTimersByTime(10);
+  expect(send).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(500);
+  expect(send).toHaveBeenCalledTimes(calls);
+});
+
 test('a worker that hangs is waited for once, and again after it has answered', () => {
   const { passed, report, answer } = start();
   report('a');
