@@ -114,6 +114,14 @@ export function residentMBOf(pid: number, field: 'VmRSS' | 'VmHWM'): number {
 /** The processor time of all threads of a process. */
 export function cpuMsOf(pid: number): number {
   return readdirSync(`/proc/${pid}/task`)
-    .map((task) => Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10) / 1e6)
+    .map((task) => threadMsOf(pid, task))
     .reduce((sum, ms) => sum + ms, 0);
+}
+
+function threadMsOf(pid: number, task: string): number {
+  try {
+    return Number.parseInt(readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8'), 10) / 1e6;
+  } catch {
+    return 0; // The thread has just ended, as the watchdog of a user's code does after each call.
+  }
 }
