@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createClusters } from './clusters.js';
-import { heardBy } from './heard.js';
+import { heardBy, hears } from './heard.js';
 import { processEvent } from './observer.js';
 
 const { startReady } = createClusters();
@@ -48,7 +48,7 @@ describe('the link of a worker', () => {
     for (const lies of [true, false]) {
       expect(await cluster.request({ type: 'disk-lies', node: nodeId(1), lies })).toEqual({ ok: true });
     }
-    await seen.untilSome(() => heardBy(seen, 1).filter(({ type }) => type === 'peers').length === 1);
+    await hears(seen, 1, 'peers');
     // While disconnected, the worker may have missed the command that ends its lying-disk fault.
     await seen.untilSome(() => heardBy(seen, 1).some((frame) => frame.type === 'disk-lies' && !frame.lies));
     expect(seen.events(1).filter(({ type }) => type === 'spawned' || type === 'ready')).toHaveLength(2);
