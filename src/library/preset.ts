@@ -19,6 +19,8 @@ import type { Preset, TimedEvent } from '../schema/preset.js';
 import { seedMax } from '../system/seed.js';
 import { fileBytesMax, readUserFile } from '../system/user-file.js';
 import { didYouMean } from '../views/words/nearest.js';
+import { presetWarningOf } from '../preset/kind.js';
+import { warn } from './warnings.js';
 
 /** Settings that replace those of the preset, such as `faults`. */
 type Settings = { readonly [name: string]: unknown };
@@ -42,6 +44,8 @@ export function readPreset(
   };
   const checked = checkPreset(source, typeof preset === 'string' ? preset : 'preset', seed);
   if (!checked.ok) throw new TypeError(checked.reason);
+  const warning = presetWarningOf(checked.preset);
+  if (warning !== null) warn(`${checked.preset.name}: ${warning}`);
   return checked.preset;
 }
 

@@ -40,3 +40,6 @@ export const presetShape = v.pipe(v.union(kinds.map(({ shape }) => shape).revers
 /** Detects a preset whose clients send no requests. Without a dashboard, it would wait in vain for a decision. */
 export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
   kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null;
+
+export const presetWarningOf = (preset: Preset): string | null =>
+  kindsByProtocol[protocolOf(preset.configuration)]?.warning?.(preset) ?? null;

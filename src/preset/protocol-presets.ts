@@ -20,6 +20,8 @@ export type ProtocolPresets<Shape extends v.GenericSchema = v.GenericSchema> = {
   withoutConflictingKey?(data: unknown, path: DataPath): unknown;
   /** Describes why a run without a dashboard would wait in vain. Null if the clients have work, or need none. */
   missingWorkload?(preset: Preset): MissingWorkload | null;
+  /** A sentence about a valid preset that will hardly do what its user wants, or null. */
+  warning?(preset: Preset): string | null;
 };
 
 export type PresetConversion =

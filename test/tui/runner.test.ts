@@ -41,7 +41,7 @@ beforeEach(async () => {
         onClose();
       };
       const session = { ...createWorldSession(preset), close };
-      return { ok: true, session, onViolation: () => {} };
+      return { ok: true, session, onViolation: () => {}, warning: name === 'run2' ? 'unfit' : null };
     };
     return { ok: true, start };
   };
@@ -81,6 +81,12 @@ const until = (isThere: () => boolean): Promise<void> =>
 function press(...names: readonly string[]): void {
   store.handleKeyPresses(names.map((name) => ({ type: 'key', name, text: [...name].length === 1 ? name : null })));
 }
+
+test('a warning about a preset is shown when its run opens', async () => {
+  expect(store.state.notice).toBeNull();
+  press(...':start run2', 'enter', 'y');
+  await until(() => store.state.notice?.text === 'unfit');
+});
 
 test.each([
   ['0', 'svg'],

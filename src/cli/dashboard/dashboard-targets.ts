@@ -4,6 +4,7 @@
  */
 import type { RuleMessageType } from '../../faults/settings.js';
 import { loadRun, unnamedProgramText } from '../basics/load-run.js';
+import { presetWarningOf } from '../../preset/kind.js';
 import type { RunToStart } from '../basics/run-to-start.js';
 import { drawSeed } from '../../system/seed.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
@@ -75,7 +76,8 @@ export function createTargetOpener(
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
     const start = async (): Promise<OpenRunResult> => {
       const opened = await startPreset(loaded, isSimulated, to.isPaused ?? options.paused === true);
-      return 'session' in opened ? { ...opened, presetArguments: presetArgumentsOf(to) } : opened;
+      if (!('session' in opened)) return opened;
+      return { ...opened, presetArguments: presetArgumentsOf(to), warning: presetWarningOf(loaded.preset) };
     };
     return { ok: true, start };
   };

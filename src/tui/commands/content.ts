@@ -17,6 +17,7 @@ export type OpenRunResult =
       readonly ok: true;
       readonly guide?: Guide;
       readonly presetArguments?: readonly string[];
+      readonly warning?: string | null;
       readonly simulateFrom?: (event: number) => OpenedSession;
     })
   | { readonly ok: true; readonly playground: Playground; readonly guide?: Guide }

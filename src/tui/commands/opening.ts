@@ -114,6 +114,7 @@ async function showOpened(context: CommandContext, opened: OpenRunResult): Promi
     if (context.isQuitting) await opened.session.close();
     else beginRun(context, opened, true);
     if (opened.guide !== undefined) store.dispatch({ type: 'guided', guide: opened.guide });
+    if (opened.warning) store.dispatch({ type: 'say', text: opened.warning, tone: 'warning' });
     if (opened.simulateFrom !== undefined && !context.opensFirst)
       store.dispatch({ type: 'say', text: 'The file was reloaded. E shows how the steps end.', tone: 'info' });
   } else if (context.opensFirst) {

@@ -14,6 +14,7 @@ import {
 import { commonPresetFields, commonProblemsOf } from '../../../preset/common-fields.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import type { AppName } from '../../../paxos/settings/app.js';
+import { unfitCommandsWarning } from './unfit-commands.js';
 
 export const logPresets = {
   family: 'log',
@@ -21,6 +22,7 @@ export const logPresets = {
   shape: logShape,
   presetOf: logPresetOf,
   sectionsByShortName: new Map(logSettingNames.map((name) => [name, 'log'])),
+  warning: unfitCommandsWarning,
   withoutConflictingKey,
   missingWorkload: ({ clients, configuration }) => missingLogWorkload(clients, logSettingsOf(configuration).app),
 } as const satisfies ProtocolPresets<typeof logShape>;
