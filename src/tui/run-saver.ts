@@ -62,6 +62,7 @@ export function recordsToSave(what: SaveRequest['what'], timeline: Timeline, tim
     case 'html':
     case 'preset':
     case 'chart':
+    case 'csv':
       return [...timeline.clusterStateRecords()];
     default:
       return [...timeline.recordsAround(times.fromMs, times.toMs)];

@@ -126,6 +126,7 @@ describe('export', () => {
     ['mermaid', /^sequenceDiagram\n/],
     ['svg', /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"[\s\S]*<\/svg>\n$/],
     ['chart', /^<svg [\s\S]*>request<[\s\S]*<line class="answered"[\s\S]*<\/svg>\n$/],
+    ['csv', /^from \(s\),change,.*\r\n0,start,1,/],
     ['shiviz', /^\(\?<event>\.\*\)\\n/],
   ])('as %s, to standard output or to a file alike', async (format, pattern) => {
     const out = path.join(folder, `out.${format}`);
@@ -241,14 +242,14 @@ describe('an invalid request is refused in one sentence with exit code 2', () =>
         'record again with --set trace=steps',
     ],
     [['why', decided, 'x'], 'expected the number of the decision to explain (0 or greater), found "x"'],
-    [['export', decided], 'add the option --as with one of these values: text, svg, chart, mermaid, shiviz, html'],
+    [['export', decided], 'add the option --as with one of these values: text, svg, chart, csv, mermaid, shiviz, html'],
     [
       ['export', decided, '--as', 'chart', '--node', 'p0'],
       '--node does not work with --as chart: the charts show all nodes, from the start',
     ],
     [
       ['export', decided, '--as', 'png'],
-      '--as png: expected one of text, svg, chart, mermaid, shiviz, html; see --help',
+      '--as png: expected one of text, svg, chart, csv, mermaid, shiviz, html; see --help',
     ],
     [
       ['export', decided, '--as', 'svg', '--from', '1'],

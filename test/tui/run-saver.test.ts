@@ -59,6 +59,7 @@ describe('the run saver saves', () => {
   test.each([
     ['svg', /^<svg[\s\S]*<\/svg>\s*$/],
     ['chart', /^<svg[\s\S]*>✕ a1 killed<[\s\S]*<\/svg>\s*$/],
+    ['csv', /^from \(s\),change,[\s\S]*\n[\d.]+,a1 killed,0,/],
     ['mermaid', /^(?:%%[\s\S]*)?sequenceDiagram/m],
     ['text', /p0[\s\S]*a1 is killed/],
   ] as const)('a figure as %s', async (format, what) => {

@@ -67,7 +67,7 @@ describe('the : command line', () => {
     expect(adviceOn('kill a')).toBe('kill NODE: a1, a2, a3');
     expect(adviceOn('kill a1')).toBe('kill NODE');
     expect(adviceOn('tour ')).toMatch(/^tour \[TASK\]: ballot, promise, .*, \.\.\.$/);
-    expect(adviceOn('export ')).toBe('export text|svg|chart|mermaid|shiviz|html [FILE]: text, svg, chart, ...');
+    expect(adviceOn('export ')).toBe('export text|svg|chart|csv|mermaid|shiviz|html [FILE]: text, svg, chart, ...');
     expect(adviceOn('save ')).toMatch(/: scenario, preset$/);
     expect(adviceOn('filter ')).toBe('filter TEXT');
     expect(adviceOn('run2')).toBe('run2: Title of run2');

@@ -136,7 +136,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   test.each([
     ['#run', 'DECIDED'],
     ['#multicast', 'multicast · simulation, seed 1'],
-    ['#replicas --app bank', 'replicas · simulation, seed 1'],
+    ['#replicas --app chat', 'replicas · simulation, seed 1'],
     ['#run3%20--paused', 'PAUSED'],
     ['#tour 5', 'Tour 5 of'],
     ['#tour practice --seed 7', 'question 1 of 12'],
@@ -258,6 +258,11 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await page.notices()).toBe('');
   });
 
+  test('commands that do not fit the app get a warning', async () => {
+    await page.open('#replicas --app bank', 'replicas · simulation, seed 1');
+    expect(await page.notices()).toContain('do not fit the app bank');
+  });
+
   test('what is saved becomes a download', async () => {
     await page.open('#run3 --pace full', 'DECIDED 55');
     await page.enter(':', 'kill a1');
@@ -266,6 +271,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       ['export text', 'a.txt', 'prepare'],
       ['export svg', 'b.svg', '<svg'],
       ['export chart', 'c.svg', '<svg'],
+      ['export csv', 'c.csv', ',a1 killed,'],
       ['export mermaid', 'd.mmd', 'sequenceDiagram'],
       ['export shiviz', 'e.log', 'a1'],
       ['save scenario', 'f.txt', 'cluster '],

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { createMachine } from '../../protocols/machines.js';
 import { chartSvgOf } from '../../recording/chart-svg.js';
+import { periodCsvOf } from '../../views/charts/period-csv.js';
 import {
   createCutOffRecord,
   createSavedRecord,
@@ -42,6 +43,7 @@ const fileExtensions: { readonly [what in SaveRequest['what']]: string } = {
   text: 'txt',
   svg: 'svg',
   chart: 'svg',
+  csv: 'csv',
   mermaid: 'mmd',
   shiviz: 'log',
   html: 'html',
@@ -64,6 +66,11 @@ export function createRunSaver(
     const createFile = (): NewFile => installation.savePlace(file ?? `${name}-${stamp}.${fileExtensions[what]}`);
     if (what === 'recording') return saveRecording(createFile, run.readAllRecords);
     if (what === 'html') return savePage(createFile, run.readAllRecords, installation);
+    if (what === 'csv') {
+      const csv = run.charts && periodCsvOf(run.charts.series, run.charts.atMs);
+      if (!csv) return nothingToSave;
+      return finishFile(createFile(), csv.text, ['the table', ...csv.warnings.map((each) => `(${each})`)].join(' '));
+    }
     if (what === 'chart') {
       const svg = run.charts && chartSvgOf(run.charts.series, run.charts.atMs);
       return svg ? finishFile(createFile(), svg, 'the charts') : nothingToSave;

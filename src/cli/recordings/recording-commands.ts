@@ -84,7 +84,7 @@ General options that also apply:
 Exporting charts:
 With --as chart, you get an SVG file with a bar for each request. Above 40
 requests, it has the answers, waits and lost messages over time, and a table of
-what each fault cost.
+what each fault cost. With --as csv, you get that table for a spreadsheet.
 
 Exporting a web page:
 With --as html, you get a web page that steps through the run. In a simulated
@@ -97,10 +97,11 @@ Examples:
   paxos-tui export run3.ndjson --as html --out run3.html
   paxos-tui export run3.ndjson --as svg --out run3.svg
   paxos-tui export run3.ndjson --as chart --out run3-chart.svg
+  paxos-tui export run3.ndjson --as csv --out run3.csv
   paxos-tui export run3.ndjson --as mermaid --from 10ms --to 0.1s --node p0 a1
 
 Exit codes:
-  0  the diagram was written
+  0  the export was written
   2  bad usage or input
 `;
 
@@ -158,9 +159,9 @@ export function addRecordingCommands(
     });
   program
     .command('export')
-    .description('draw a recording as a diagram: a line for each node, an arrow for each message')
+    .description('draw a recording as a diagram or as charts, or write its numbers as CSV')
     .argument('<file>', recordingArgument)
-    .addOption(new Option('--as <format>', 'format of the diagram').choices(exportFormats).makeOptionMandatory())
+    .addOption(new Option('--as <format>', 'what to write').choices(exportFormats).makeOptionMandatory())
     .option('--from <time>', 'begin at this time, counted from the start of the run: 1.2s or 350ms')
     .option('--to <time>', 'end at this time')
     .option('--node <label...>', 'draw only these nodes (such as p0 a3 a4) and the messages between them')
@@ -169,7 +170,7 @@ export function addRecordingCommands(
       'with --as text: width in columns, at least 60 (default: terminal width, or 120)',
       wholeNumberParser(60, 9_999),
     )
-    .option('--out <file>', 'write the diagram to this file (default: standard output)')
+    .option('--out <file>', 'write to this file (default: standard output)')
     .addHelpText('after', exportHelpText)
     .action(async (file: string, options: ExportOptions) => {
       const { exportRecording } = await import('./export.js');

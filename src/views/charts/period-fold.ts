@@ -33,6 +33,8 @@ export class PeriodFold {
   /** The periods that no fork shares. Only these are changed in place. */
   private ownPeriods = new Set<Period>();
 
+  constructor(private readonly keepsAllPeriods = false) {}
+
   fork(): PeriodFold {
     this.ownPeriods.clear();
     return Object.assign(new PeriodFold(), this, { periods: [...this.periods], ownPeriods: new Set() });
@@ -148,7 +150,7 @@ export class PeriodFold {
 
   #begin(period: Period): void {
     this.periods.push(period);
-    if (this.periods.length <= periodsMax) return;
+    if (this.keepsAllPeriods || this.periods.length <= periodsMax) return;
     for (const dropped of this.periods.splice(0, 1)) this.ownPeriods.delete(dropped);
     this.droppedPeriods++;
   }

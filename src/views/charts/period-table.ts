@@ -13,7 +13,6 @@ type TableFacts = {
   readonly configuration: ClusterLayout;
   /** Whether the nodes report counts in place of their steps. */
   readonly isCounted: boolean;
-  readonly formatFrom: (ms: number) => string;
 };
 
 type Column = {
@@ -22,22 +21,53 @@ type Column = {
   readonly holds: 'time' | 'words' | 'figure';
   /** On a narrow screen, the columns with a number are left out, the lowest first. */
   readonly yields: number | null;
-  cell(period: Period, facts: TableFacts): Toned;
+  cell(period: Period, facts: TableFacts & { readonly formatFrom: (ms: number) => string }): Toned;
+  /** The cell for a spreadsheet, in `unit`; null if there is no figure. */
+  plain(period: Period, facts: TableFacts): number | string | null;
+  readonly unit?: string;
 };
 
 const periodColumns = [
-  { heading: 'from', holds: 'time', yields: 4, cell: ({ fromMs }, { formatFrom }) => dim(formatFrom(fromMs)) },
-  { heading: 'change', holds: 'words', yields: null, cell: changeCell },
-  { heading: 'answers', holds: 'figure', yields: 1, cell: ({ answered }) => figure(answered, formatThousands) },
-  { heading: 'answers/s', holds: 'figure', yields: null, cell: rateCell },
+  {
+    heading: 'from',
+    holds: 'time',
+    yields: 4,
+    cell: ({ fromMs }, { formatFrom }) => dim(formatFrom(fromMs)),
+    plain: ({ fromMs }) => fromMs / 1_000,
+    unit: 's',
+  },
+  {
+    heading: 'change',
+    holds: 'words',
+    yields: null,
+    cell: changeCell,
+    plain: (period, facts) => changeCell(period, facts).text,
+  },
+  {
+    heading: 'answers',
+    holds: 'figure',
+    yields: 1,
+    cell: ({ answered }) => figure(answered, formatThousands),
+    plain: ({ answered }) => answered,
+  },
+  { heading: 'answers/s', holds: 'figure', yields: null, cell: rateCell, plain: ({ rate }) => rate },
   {
     heading: 'median wait',
     holds: 'figure',
     yields: 3,
     cell: ({ waits }) => figure(waits.percentileMs(50), formatDuration),
+    plain: ({ waits }) => waits.percentileMs(50),
+    unit: 'ms',
   },
-  { heading: 'longest pause', holds: 'figure', yields: null, cell: pauseCell },
-  { heading: 'lost', holds: 'figure', yields: 2, cell: lostCell },
+  {
+    heading: 'longest pause',
+    holds: 'figure',
+    yields: null,
+    cell: pauseCell,
+    plain: ({ longestPauseMs }, { isCounted }) => (isCounted ? null : longestPauseMs),
+    unit: 'ms',
+  },
+  { heading: 'lost', holds: 'figure', yields: 2, cell: lostCell, plain: lostPercent, unit: '%' },
 ] as const satisfies readonly Column[];
 
 type Heading = (typeof periodColumns)[number]['heading'];
@@ -45,11 +75,22 @@ export type PeriodRow = { readonly [heading in Heading]: Toned };
 
 export const headingsRow = rowOf(({ heading }) => dim(heading));
 
-export function periodRows(periods: readonly Period[], facts: Omit<TableFacts, 'formatFrom'>): readonly PeriodRow[] {
+export function periodRows(periods: readonly Period[], facts: TableFacts): readonly PeriodRow[] {
   const tellsApart = (format: (ms: number) => string): boolean =>
     new Set(periods.map(({ fromMs }) => format(fromMs))).size === periods.length;
   const formatFrom = [formatClock, formatTenths].find(tellsApart) ?? formatExactClock;
   return periods.map((period) => rowOf(({ cell }) => cell(period, { ...facts, formatFrom })));
+}
+
+/** The headings with their units, and then a row of plain values for each period. */
+export function plainTable(periods: readonly Period[], facts: TableFacts): readonly (readonly string[])[] {
+  const columns: readonly Column[] = periodColumns;
+  const textOf = (value: number | string | null): string =>
+    typeof value === 'number' ? String(Number(value.toFixed(3))) : (value ?? '');
+  return [
+    columns.map(({ heading, unit }) => (unit === undefined ? heading : `${heading} (${unit})`)),
+    ...periods.map((period) => columns.map(({ plain }) => textOf(plain(period, facts)))),
+  ];
 }
 
 /** A column with its place. A figure ends at x + width; all else begins at x. */
@@ -117,8 +158,13 @@ function pauseCell({ longestPauseMs, isPauseGrowing }: Period, { isCounted }: Ta
   return { text: `${format(longestPauseMs)} so far`, tone: 'warn' };
 }
 
-function lostCell({ lost, arrived }: Period): Toned {
-  if (lost === 0) return arrived > 0 ? { text: '0 %', tone: 'plain' } : dim('–');
-  const percent = (100 * lost) / (lost + arrived);
+function lostPercent({ lost, arrived }: Period): number | null {
+  return lost + arrived === 0 ? null : (100 * lost) / (lost + arrived);
+}
+
+function lostCell(period: Period): Toned {
+  const percent = lostPercent(period);
+  if (percent === null) return dim('–');
+  if (percent === 0) return { text: '0 %', tone: 'plain' };
   return { text: percent < 1 ? '<1 %' : `${Math.round(percent)} %`, tone: 'bad' };
 }

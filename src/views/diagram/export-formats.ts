@@ -1,5 +1,5 @@
 /** The formats that the command `export` and the dashboard's `:export` write, and their limits. */
-export const exportFormats = ['text', 'svg', 'chart', 'mermaid', 'shiviz', 'html'] as const;
+export const exportFormats = ['text', 'svg', 'chart', 'csv', 'mermaid', 'shiviz', 'html'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
 
 /**

@@ -1,6 +1,7 @@
 /** Formats the results of all submissions as a table, as CSV and as a JUnit report. */
 import { maxOf } from '../../../collections/long-lists.js';
 import { escapeXml } from '../../../recording/diagram/svg-element.js';
+import { csvOf } from '../../../views/words/csv.js';
 import { printable } from '../../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../../views/words/words.js';
 import type { Attempt, GradeTest } from './attempt.js';
@@ -104,17 +105,7 @@ export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[])
     ].join('; '),
   ]);
   const head = ['submission', 'passed', 'tests', ...tests.map(({ name }) => name), 'notes'];
-  return [head, ...rows].map((row) => `${row.map(csvCell).join(',')}\r\n`).join('');
-}
-
-/**
- * Formats a CSV cell. Text from a submission is untrusted. If it begins like a formula, we prepend an apostrophe so
- * that a spreadsheet does not run it.
- */
-function csvCell(text: string): string {
-  const plain = printable(text);
-  const harmless = /^[=+\-@]/.test(plain) ? `'${plain}` : plain;
-  return /[",]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+  return csvOf([head, ...rows]);
 }
 
 /**
