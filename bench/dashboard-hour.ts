@@ -19,7 +19,7 @@ import type { TraceRecord } from '../src/schema/trace.js';
 import { submitInput } from '../src/sim/world/nodes.js';
 import { createWorld, loopbackPace, simulatedPace } from '../src/sim/world/world.js';
 import { showDashboard } from '../src/tui/dashboard.js';
-import { defaultLoad } from '../src/tui/keys/load-commands.js';
+import { defaultLoad } from '../src/faults/grammar/load-command.js';
 import { print } from './figures.js';
 import { copyText } from '../src/system/clipboard-program.js';
 import { saveInFolder } from '../src/system/save-place.js';

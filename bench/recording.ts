@@ -17,7 +17,7 @@ import { loadPreset } from '../src/preset/load.js';
 import type { Preset } from '../src/schema/preset.js';
 import { recordingLine } from '../src/schema/released-names.js';
 import { createWorld, loopbackPace } from '../src/sim/world/world.js';
-import { defaultLoad } from '../src/tui/keys/load-commands.js';
+import { defaultLoad } from '../src/faults/grammar/load-command.js';
 import { median, print } from './figures.js';
 import { openTerminal } from './measured-terminal.js';
 

@@ -20,6 +20,8 @@ import { ProgressJudge } from './progress/progress-judge.js';
 import { waitText } from './progress/progress-text.js';
 import { labelInView } from './blocked/obstacles.js';
 import type { AnswerTracker } from './protocol-checks.js';
+import { plansRequests } from '../schema/planned-requests.js';
+import { PlanProgress } from './plan-progress.js';
 
 /** The result of an expectation. It is 'unknown' if the trace ended too early to tell. */
 export type ExpectationResult = Omit<ExpectationState, 'state'> & {
@@ -43,11 +45,27 @@ export function createExpectation(): ExpectationFold {
   // The learners' output does not show whether the clients have their answers. Other outcomes cover all of the work.
   const progress = new ProgressJudge((run) => (run.preset.expect.outcome === 'learned' ? workOf(run) : null));
   let isDecided = false;
+  let plan: PlanProgress | null = null;
+  const judge = (elapsedMs: number): ExpectationState => {
+    if (view.preset === null) return { state: 'open', text: 'no node has started yet' };
+    const { outcome, withinMs } = view.preset.expect;
+    if (outcome === 'learned') {
+      const learned = learnedExpectationState(view, elapsedMs, withinMs);
+      const [left] = learned.state === 'held' ? progress.unfinished() : [];
+      if (left === undefined) return learned;
+      return unmetExpectation(waitText([labelInView(view, left.node)], left), elapsedMs, withinMs);
+    }
+    if (outcome === 'answered' && answers !== null) return answers.state(view, view.preset, elapsedMs, withinMs);
+    if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
+    return decidedExpectationState(view, elapsedMs, withinMs);
+  };
   return {
     fold(record) {
       view.fold(record);
       if (record.kind === 'run')
         answers ??= protocolChecksOf(record.preset.configuration).createAnswerTracker?.() ?? null;
+      if (record.kind === 'run' && plansRequests(record.preset)) plan = new PlanProgress(record.preset);
+      plan?.fold(record);
       answers?.fold(record);
       progress.fold(record);
       isDecided ||=
@@ -55,19 +73,7 @@ export function createExpectation(): ExpectationFold {
         view.logView?.lastDecidedSlot != null ||
         (view.learnedValues?.orderedLineCount ?? 0) > 0;
     },
-    state(elapsedMs) {
-      if (view.preset === null) return { state: 'open', text: 'no node has started yet' };
-      const { outcome, withinMs } = view.preset.expect;
-      if (outcome === 'learned') {
-        const learned = learnedExpectationState(view, elapsedMs, withinMs);
-        const [left] = learned.state === 'held' ? progress.unfinished() : [];
-        if (left === undefined) return learned;
-        return unmetExpectation(waitText([labelInView(view, left.node)], left), elapsedMs, withinMs);
-      }
-      if (outcome === 'answered' && answers !== null) return answers.state(view, view.preset, elapsedMs, withinMs);
-      if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
-      return decidedExpectationState(view, elapsedMs, withinMs);
-    },
+    state: (elapsedMs) => plan?.state(elapsedMs, judge) ?? judge(elapsedMs),
     checks: () => learnerOutputChecks(view),
   };
 }

@@ -1,20 +1,123 @@
-/** Carries out a fault that a preset has planned for a live cluster, and tells of it in the log. */
-import { actionCommandText } from '../faults/grammar/fault-command.js';
-import { namedNodesIn } from '../faults/grammar/fault-grammar.js';
+/** Carries out the events that a preset has planned for a live cluster, in their order. */
+import { DueEntry, planOverNote } from '../faults/grammar/due-event.js';
+import type { NodeId } from '../paxos/ballot.js';
+import { isOpenAction, isPlainFault, plansRequests } from '../schema/planned-requests.js';
 import type { Preset, TimedEvent } from '../schema/preset.js';
+import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ClusterControl } from './control.js';
+import type { ClusterHold } from './hold.js';
 import type { Journal } from './run/journal.js';
+import type { RuntimeSettings } from './workers/conditions.js';
+import type { RollCall } from './workers/roll-call.js';
+import type { Supervisor } from './workers/supervisor.js';
+import { processStateOf } from './workers/worker-process.js';
 
-type ClusterParts = { readonly preset: Preset; readonly control: ClusterControl; readonly journal: Journal };
+type ClusterParts = {
+  readonly preset: Preset;
+  readonly control: ClusterControl;
+  readonly supervisor: Supervisor;
+  readonly runtimeSettings: RuntimeSettings;
+  readonly journal: Journal;
+  readonly hold: ClusterHold;
+  readonly rollCall: RollCall;
+};
 
-/** Logs a warning if the event is impossible, for example because the user has already killed the node. */
-export async function performPlannedEvent(
-  { action, atMs }: TimedEvent,
-  { preset, control, journal }: ClusterParts,
-): Promise<void> {
-  const actionText = actionCommandText(action, namedNodesIn(preset.configuration));
-  const plan = `at ${atMs} ms: ${actionText}`;
-  journal.note('info', `at ${atMs} ms, as planned in the preset: ${actionText}`);
-  const answer = await control.perform(action);
-  if (!answer.ok) journal.note('warning', `a planned fault (${plan}) could not be carried out: ${answer.reason}`);
+/** An event waits at most so long for a process that neither starts nor ends. */
+const settleMaxMs = 10_000;
+
+export class LivePlan {
+  readonly #view = createClusterView();
+  /** The first one is being carried out. */
+  readonly #due: TimedEvent[] = [];
+  #openActionsLeft: number;
+  #actionsUnderWay = 0;
+  #onChange: (() => void) | null = null;
+
+  constructor(private readonly parts: ClusterParts) {
+    this.#openActionsLeft = parts.preset.events.filter(({ action }) => isOpenAction(action)).length;
+    parts.journal.watchArrivals((records) => {
+      if (this.#openActionsLeft > 0) for (const record of records) this.#view.fold(record);
+      this.#onChange?.();
+    });
+  }
+
+  add(event: TimedEvent): void {
+    if (this.#due.push(event) === 1) void this.#performDue();
+  }
+
+  /**
+   * Who leads is known only once the trace has caught up, and a client takes a request only once it has started. The
+   * cluster is held meanwhile, so by its own clock, no event is late.
+   */
+  async #performDue(): Promise<void> {
+    const { hold, runtimeSettings } = this.parts;
+    for (const event of this.#due) {
+      const performOnceSettled = async (): Promise<void> => {
+        await this.#whenSettled();
+        this.#perform(event);
+      };
+      // In a pause, each step waits for the records.
+      const isKnown = !isOpenAction(event.action) || runtimeSettings.isPausedByUser;
+      if (isPlainFault(event.action) || (isKnown && this.#isSettled())) this.#perform(event);
+      else await hold.holdUntil(performOnceSettled);
+    }
+    this.#due.length = 0;
+  }
+
+  #perform(event: TimedEvent): void {
+    const { preset, control, supervisor, runtimeSettings, journal } = this.parts;
+    if (supervisor.phase === 'closed') return;
+    const entry = new DueEntry(event, {
+      preset,
+      view: this.#view,
+      faults: () => runtimeSettings.faultSettings,
+      phaseOf: (node) => this.#phaseOf(node),
+      isFaultActive: (node, name) => control.isFaultActive(node, name),
+      note: (note) => journal.add(note),
+    });
+    for (const action of entry.begin()) {
+      const takesTime = action.type === 'restart' || action.type === 'pause';
+      if (takesTime) this.#actionsUnderWay++;
+      void control.perform(action).then((answer) => {
+        if (!answer.ok) entry.noteSkipped(action, answer.reason);
+        if (takesTime) this.#actionsUnderWay--;
+        this.#onChange?.();
+      });
+    }
+    if (isOpenAction(event.action)) this.#openActionsLeft--;
+    if (event === preset.events.at(-1) && plansRequests(preset)) void this.#noteEnd();
+  }
+
+  /** A worker answers a roll call after the requests that it got before. */
+  async #noteEnd(): Promise<void> {
+    const { hold, rollCall, supervisor, journal } = this.parts;
+    await hold.holdUntil(async () => {
+      await this.#whenSettled();
+      await rollCall.complete();
+      if (supervisor.phase !== 'closed') journal.add(planOverNote);
+    });
+  }
+
+  #phaseOf(node: NodeId): ReturnType<typeof processStateOf> {
+    return processStateOf(this.parts.supervisor.workerSlots.get(node)?.worker ?? null);
+  }
+
+  /** In a simulation, processes start and end at once. A plan must not mean something else with real ones. */
+  #isSettled(): boolean {
+    const isSteady = (node: NodeId): boolean => ['up', 'paused', 'down'].includes(this.#phaseOf(node));
+    return this.#actionsUnderWay === 0 && [...this.parts.supervisor.workerSlots.keys()].every(isSteady);
+  }
+
+  async #whenSettled(): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, settleMaxMs).unref();
+      this.#onChange = () => {
+        if (this.#isSettled()) resolve();
+      };
+      this.#onChange();
+    });
+    clearTimeout(timer);
+    this.#onChange = null;
+  }
 }

@@ -23,7 +23,7 @@ import {
   problemOfSoleValue,
   toClientInput,
 } from '../faults/grammar/client-requests.js';
-import { bestPlacedClient, type Network, runningProposerOf } from '../faults/grammar/client-reach.js';
+import { type Network, runningProposerOf, senderOf } from '../faults/grammar/client-reach.js';
 import { notWaitingText } from '../faults/grammar/pause-requests.js';
 import type { NetworkRequest } from '../faults/grammar/network-change.js';
 
@@ -82,8 +82,7 @@ export class SharedRequests {
     if (problem !== null) return requestRejected(problem);
     const { client, requestId } = request;
     const value = toClientInput(configuration, request.value);
-    const receiver =
-      client === null ? bestPlacedClient(this.#network(), request.proposer) : this.#reachableClients(client)[0];
+    const receiver = senderOf(this.#network(), request);
     if (receiver === undefined) return this.#rejectWithoutClient(client);
     const proposer = request.proposer ?? (requestId === typedRequestId ? this.#runningProposerOf(receiver) : null);
     const marked = requestId === undefined ? {} : { requestId };
@@ -97,8 +96,8 @@ export class SharedRequests {
     else {
       const problem = problemOfSoleValue(configuration, only);
       if (problem !== null) return requestRejected(problem);
-      const client = bestPlacedClient(this.#network(), only.proposer);
-      if (client === undefined) return this.#rejectWithoutClient(null);
+      const client = senderOf(this.#network(), only);
+      if (client === undefined) return this.#rejectWithoutClient(only.client ?? null);
       this.#runtimeSettings.openNextDecree({
         ...only,
         proposer: only.proposer ?? this.#runningProposerOf(client),

@@ -5,6 +5,7 @@ import { protocolPresets } from '../protocols/presets.js';
 import type { Preset } from '../schema/preset.js';
 import type { MissingWorkload, ProtocolPresets } from './protocol-presets.js';
 import type { Problem } from './shapes/problem.js';
+import { endsLoad, isWorkRequest } from '../schema/work-request.js';
 
 type Registry = typeof protocolPresets;
 
@@ -39,7 +40,9 @@ export const presetShape = v.pipe(v.union(kinds.map(({ shape }) => shape).revers
 
 /** Detects a preset whose clients send no requests. Without a dashboard, it would wait in vain for a decision. */
 export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
-  kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null;
+  preset.events.some(({ action }) => isWorkRequest(action) && !endsLoad(action))
+    ? null
+    : (kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null);
 
 export const presetWarningOf = (preset: Preset): string | null =>
   kindsByProtocol[protocolOf(preset.configuration)]?.warning?.(preset) ?? null;

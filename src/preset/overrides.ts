@@ -4,6 +4,7 @@ import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
 import { presetKindOf } from './kind.js';
 import type { Preset } from '../schema/preset.js';
 import { ownCommand } from '../system/own-command.js';
+import { plansRequests } from '../schema/planned-requests.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 
@@ -136,6 +137,8 @@ export const setsFault = (text: string): boolean => /^\s*(?:loss|rules|partition
 
 /** Random faults take the place of a preset's. That is worth a warning if a user wrote these. Otherwise null. */
 export function replacedFaultsWarning(preset: Preset, overrides: readonly string[]): string | null {
+  if (plansRequests(preset))
+    return "the preset's planned requests and faults are left out here, since random ones take their place";
   const isUsers = preset.name === 'preset' || /[./]/.test(preset.name) || overrides.some(setsFault);
   const { rules, groups, crashes, events } = preset;
   const hasFaults = rules.length + groups.length + crashes.length + events.length > 0;

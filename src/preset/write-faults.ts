@@ -1,19 +1,26 @@
-/** Writes what a user did during a run as the timed faults of a preset. */
-import { actionCommandText } from '../faults/grammar/fault-command.js';
-import { namedNodesIn } from '../faults/grammar/fault-grammar.js';
+/** Writes what a user did during a run as the timed entries of a preset. */
 import type { NetworkFaults } from '../faults/grammar/fault.js';
-import { changesBetween, faultsAfter, isNetworkChange } from '../faults/grammar/network-change.js';
+import { changesBetween, faultsAfter, isNetworkChange, networkChangeOf } from '../faults/grammar/network-change.js';
+import { timedCommandOf } from '../faults/grammar/timed-command.js';
+import { labelOf } from '../paxos/configuration.js';
 import { isNodeFault } from '../schema/node-faults.js';
-import type { PlannedAction, Preset } from '../schema/preset.js';
+import type { Preset, TimedAction } from '../schema/preset.js';
 import type { SessionRequest } from '../schema/session.js';
+import { isWorkRequest } from '../schema/work-request.js';
 
-type Deed = SessionRequest | PlannedAction;
-type PlannableDeed = PlannedAction | Extract<SessionRequest, { type: 'faults' }>;
-type TimedFault = { readonly at: string } & ({ readonly do: string } | { readonly heal: true });
+type Deed = SessionRequest | TimedAction;
+type PlannableDeed = TimedAction | Extract<SessionRequest, { type: 'faults' }>;
+/** `seenNetwork` is what the user's screen showed. */
+type TimedDeed = { readonly atMs: number; readonly request: Deed; readonly seenNetwork?: NetworkFaults | null };
+type TimedFault = { readonly at: string } & (
+  | { readonly do: string; readonly client?: string }
+  | { readonly heal: true }
+);
 
 export const isPlannable = (deed: Deed): deed is PlannableDeed =>
   isNetworkChange(deed) ||
   isNodeFault(deed) ||
+  isWorkRequest(deed) ||
   ['start', 'stop', 'kill', 'restart', 'pause', 'resume', 'release'].includes(deed.type);
 
 /**
@@ -22,23 +29,31 @@ export const isPlannable = (deed: Deed): deed is PlannableDeed =>
  *
  * @param deeds With times as in a preset.
  */
-export function timedFaultsOf(
-  deeds: readonly { readonly atMs: number; readonly request: Deed }[],
-  preset: Preset,
-): readonly TimedFault[] {
-  const names = namedNodesIn(preset.configuration);
-  const planned = preset.events.map(({ atMs, action }) => ({ atMs, request: action, isPlanned: true }));
-  const all = [...planned, ...deeds.map((deed) => ({ ...deed, isPlanned: false }))].sort((a, b) => a.atMs - b.atMs);
+export function timedFaultsOf(deeds: readonly TimedDeed[], preset: Preset): readonly TimedFault[] {
+  const planned = preset.events.map(({ atMs, action }): TimedDeed => ({ atMs, request: action }));
   let network: NetworkFaults = preset;
-  return all.flatMap(({ atMs, request, isPlanned }) => {
-    if (!isPlannable(request)) return [];
-    const before = network;
-    if (isNetworkChange(request)) network = faultsAfter(request, before);
-    if (isPlanned) return [];
-    return (isNetworkChange(request) ? changesBetween(before, network) : [request]).map((action): TimedFault => {
-      const at = `${atMs}ms`;
-      const endsPartition = action.type === 'partition' && action.groups.length === 0;
-      return endsPartition ? { at, heal: true } : { at, do: actionCommandText(action, names) };
+  /** The preset does not say which node was the leader, and so which links it has changed. */
+  let isNetworkUnknown = false;
+  return [...planned, ...deeds]
+    .sort((a, b) => a.atMs - b.atMs)
+    .flatMap((deed) => {
+      const { atMs, request, seenNetwork } = deed;
+      const change = networkChangeOf(request);
+      isNetworkUnknown ||= request.type === 'with-leader';
+      if (isNetworkUnknown && change !== null && seenNetwork != null) {
+        network = seenNetwork;
+        isNetworkUnknown = false;
+      }
+      const before = network;
+      if (change !== null) network = faultsAfter(change, before);
+      if (planned.includes(deed) || !isPlannable(request)) return [];
+      const actions = isNetworkChange(request) ? changesBetween(before, network) : [request];
+      return actions.map((action) => entryOf(`${atMs}ms`, action, preset));
     });
-  });
+}
+
+function entryOf(at: string, action: TimedAction, { configuration }: Preset): TimedFault {
+  if (action.type === 'partition' && action.groups.length === 0) return { at, heal: true };
+  const { command, client } = timedCommandOf(action, configuration);
+  return client === null ? { at, do: command } : { at, do: command, client: labelOf(configuration, client) };
 }

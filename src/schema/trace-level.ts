@@ -16,6 +16,7 @@ import type {
   DiskSyncRecord,
 } from './trace.js';
 import type { TraceLevel } from './preset.js';
+import { takesTypedRequest } from './session.js';
 
 type WithoutRecordHeader<Kind> = Omit<Kind, 'node' | 'incarnation' | 'sequence' | 'atMs'>;
 
@@ -87,6 +88,8 @@ export function createTraceReducer(
         counter.countStep(report.input, report.effects, atMs);
         if (facts.length === 0) heldSinceMs = atMs;
         if (level === 'decisions') appendProtocolEvents(facts, report.input, report.effects);
+        // Without counts that show the new work, the run would seem to be done.
+        if (report.input.type === 'load' || takesTypedRequest(report)) emitCounts();
       }
       tick(atMs);
     },
@@ -103,6 +106,7 @@ function createActivityCounter(self: NodeId) {
   const latencies = createLatencyCounter();
   const startTimes = createOperationStartTimes();
   let requestedWorkload: Pick<ActivityCountsRecord, 'workload'> = {};
+  let typed = 0;
   let isNew = false;
 
   const count = (effect: Effect, atMs: number): void => {
@@ -128,6 +132,7 @@ function createActivityCounter(self: NodeId) {
       counts.steps++;
       if (input.type === 'message' && input.from !== self) counts.received++;
       else if (input.type === 'load') requestedWorkload = { workload: input.workload };
+      else if (takesTypedRequest({ input, effects })) typed++;
       for (const effect of effects) count(effect, atMs);
     },
     countObservation(seen: NodeObservation): void {
@@ -141,7 +146,8 @@ function createActivityCounter(self: NodeId) {
     takeCounts(): WithoutRecordHeader<ActivityCountsRecord> | null {
       if (!isNew) return null;
       isNew = false;
-      return { kind: 'counts', ...counts, ...requestedWorkload, latencies: latencies.takeCounts() };
+      const requested = typed === 0 ? requestedWorkload : { typed, ...requestedWorkload };
+      return { kind: 'counts', ...counts, ...requested, latencies: latencies.takeCounts() };
     },
   };
 }

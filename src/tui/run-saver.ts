@@ -21,9 +21,14 @@ import type { Series } from '../views/charts/series.js';
 import type { EventLogLine } from '../views/sentences/sentence.js';
 import type { PlannedAction } from '../schema/preset.js';
 import type { RunningTime } from '../views/trace/running-time.js';
+import type { NetworkFaults } from '../faults/grammar/fault.js';
 
 /** A request that this dashboard has sent. `atMs` is when it was sent, on the run's clock. */
-export type UserRequest = { readonly atMs: number; readonly request: SessionRequest | PlannedAction };
+export type UserRequest = {
+  readonly atMs: number;
+  readonly request: SessionRequest | PlannedAction;
+  readonly seenNetwork?: NetworkFaults | null;
+};
 
 type SaveResult = { readonly isSaved: boolean; readonly text: string };
 
@@ -45,6 +50,8 @@ export type RunSaver = (
     /** The part of the run that this type of file needs (see `recordsToSave`). `readAllRecords` gives the whole run. */
     readonly records: readonly TraceRecord[];
     readonly userRequests: readonly UserRequest[];
+    /** On the clock of `userRequests`. */
+    readonly savedAtMs?: number;
     /** Converts the times of `userRequests`. Without it, the run has never stood still. */
     readonly runningTime?: RunningTime;
     readonly openedTarget: HomeTarget | null;

@@ -27,6 +27,8 @@ import { protocolLayouts } from '../protocols/layouts.js';
 import type { ClusterLayout } from '../paxos/layout.js';
 import type { SituationReader } from './quiz/situation.js';
 import type { MemberConfiguration } from '../paxos/members.js';
+import type { NodeId } from '../paxos/ballot.js';
+import type { ClusterView } from './trace/node-view.js';
 
 export type ProtocolView = {
   /** Writes the protocol's own lines of the event log. Without it, a step says what was sent, printed and decided. */
@@ -47,6 +49,8 @@ export type ProtocolView = {
   /** Makes the text of a request readable, if that takes more than for an operation of a log. */
   requestWords?(text: string): string;
   readonly clientRequests: ClientRequestRules;
+  /** Why a decision could be overwritten once this node forgets its data; else null. */
+  unsafeWipeReason?(cluster: ClusterView, node: NodeId): string | null;
   /** Without these rules, a run fast-forwards only while a request is open or a node has just restarted. */
   readonly silence?: SilenceRules;
   readonly diagramWords: DiagramWords;
@@ -57,7 +61,13 @@ export type ProtocolView = {
   readSituations?(layout: ClusterLayout, known: readonly MemberConfiguration[]): SituationReader;
 };
 
+export type ReadProposal =
+  | { readonly ok: true; readonly value: string; readonly proposer: NodeId | null }
+  | { readonly ok: false; readonly reason: string };
+
 type ClientRequestRules = {
+  /** Reads the text after `propose`. Without it, that text is the value. */
+  read?(text: string, layout: ClusterLayout): ReadProposal;
   /** Returns why a client cannot submit this value, or null if it can. */
   findProblem(value: string): string | null;
   /** Converts typed text to the form that the client's machine expects. */

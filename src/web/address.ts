@@ -10,7 +10,9 @@ import { internalErrorText } from '../system/internal-error.js';
 import { needsComputerText } from '../system/platform.js';
 import { typedWords, unquotedWord } from '../tui/keys/file-name.js';
 import { didYouMean } from '../views/words/nearest.js';
-import { formatList } from '../views/words/words.js';
+import { formatList, formatThousands, shellQuoted } from '../views/words/words.js';
+import { parsedValue, type ParseResult } from '../faults/grammar/fault-grammar.js';
+import { requestRejected } from '../schema/session.js';
 
 /** Any other option is refused. So a link can never make the page save a file. */
 const optionsInBrowser = [
@@ -44,6 +46,18 @@ export async function runAddress(hash: string, installation: Installation): Prom
     printNotice(`internal error: ${internalErrorText(error)}`);
     return exitCodes.fatalError;
   }
+}
+
+/** Browsers take more, but mail programs and forums often cut a longer link. */
+const addressLengthMax = 8_000;
+
+/** Returns the `hash` that `runAddress` reads as these words. It has no character at which a pasted link would end. */
+export function addressOf(words: readonly string[]): ParseResult<string> {
+  const escaped = (character: string): string => Buffer.from(character).toString('hex').replace(/../g, '%$&');
+  const hash = `#${shellQuoted(words).replace(/[^\w.,:=-]/gu, escaped)}`;
+  if (hash.length <= addressLengthMax) return parsedValue(hash);
+  const [found, limit] = [hash.length, addressLengthMax].map(formatThousands);
+  return requestRejected(`This run is too long for a link (${found} characters; the limit is ${limit})`);
 }
 
 /** A "%" without two hexadecimal digits stands for itself, as in `loss=20%`. */

@@ -1,15 +1,23 @@
 /** The web page: runs the command line in its address, and afterwards the home screen. */
 import chalk from 'chalk';
 import { exitCodes } from '../cli/basics/exit-codes.js';
-import { runAddress } from './address.js';
+import { addressOf, runAddress } from './address.js';
 import { browserInstallation } from './in-browser.js';
 import { openTerminal } from './terminal.js';
 
 // The colours are chosen when the dashboard is first imported. xterm.js has all 256, in every browser.
 chalk.level = 2;
 const terminal = openTerminal();
-const installation = browserInstallation();
+const installation = { ...browserInstallation(), putInAddress };
 let shownAddress = location.hash;
+
+function putInAddress(words: readonly string[]): string | null {
+  const written = addressOf(words);
+  if (!written.ok) return written.reason;
+  location.replace(written.value);
+  shownAddress = location.hash;
+  return null;
+}
 
 addEventListener('error', ({ error }) => process.emit('uncaughtException', error));
 addEventListener('unhandledrejection', ({ reason, promise }) => process.emit('unhandledRejection', reason, promise));

@@ -5,7 +5,7 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
-import { defaultLoad } from '../../src/tui/keys/load-commands.js';
+import { defaultLoad } from '../../src/faults/grammar/load-command.js';
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
 

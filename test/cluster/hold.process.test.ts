@@ -7,7 +7,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { changesRunningClock, type TraceRecord } from '../../src/schema/trace.js';
 import { pendingRecordsMax, RecordFeed } from '../../src/timeline/feed.js';
 import { holdingListener } from '../../src/timeline/screen-hold.js';
-import { defaultLoad } from '../../src/tui/keys/load-commands.js';
+import { defaultLoad } from '../../src/faults/grammar/load-command.js';
 import { RunningTime } from '../../src/views/trace/running-time.js';
 import { hasEffect } from '../../src/views/trace/step.js';
 import { until } from '../waiting.js';

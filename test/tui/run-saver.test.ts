@@ -74,13 +74,16 @@ describe('the run saver saves', () => {
     expect(replayScenario(text, createMachine)).toMatchObject({ ok: true, text });
   });
 
-  test("the user's faults as a preset that loads, and counts the actions that it omits", async () => {
+  test("the user's faults and requests as a preset that loads", async () => {
     expect(await keep('preset', 'p.yaml')).toMatchObject({
       isSaved: true,
-      text: expect.stringMatching(/Saved 1 of your 2 actions \(a preset cannot store the rest\)/),
+      text: expect.stringMatching(/^Saved 2 actions\. Run them with: paxos-tui \S+p\.yaml$/),
     });
     const loaded = await loadPreset(join(folder, 'p.yaml'), { presetsFolder: 'presets', overrides: [] });
-    expect(loaded.ok && loaded.preset.events).toMatchObject([{ atMs: 750, action: kill }]);
+    expect(loaded.ok && loaded.preset.events).toMatchObject([
+      { atMs: 750, action: kill },
+      { atMs: 775, action: { type: 'next-decree' } },
+    ]);
   });
 
   test('a preset whose fault occurs at the same event, even if the node restarted later', async () => {
@@ -118,7 +121,7 @@ describe('the run saver saves', () => {
 
 describe('the run saver refuses', () => {
   test.each([
-    ['preset', { userRequests: [] }, /There are no faults to save yet\. Kill a node or cut a link/],
+    ['preset', { userRequests: [] }, /nothing to save yet\. Propose a value, kill a node or cut a link/],
     ['recording', { records: [] }, /nothing to save yet/],
   ] as const)('a %s that would be empty', async (what, changed, reason) => {
     const { isSaved, text } = await keep(what, 'nothing', changed as Partial<typeof run>);

@@ -19,6 +19,8 @@ import type { createLivePacking } from '../../tui/live-packing.js';
 export type Installation = ShippedFiles & {
   readonly savePlace: SavePlace;
   readonly copyText: CopyText;
+  /** In a browser: makes this command line the page's address, without running it. Returns why not, or null. */
+  readonly putInAddress?: (words: readonly string[]) => string | null;
   /** Null in a browser, which can only simulate our own protocols. */
   readonly computer: Computer | null;
 };

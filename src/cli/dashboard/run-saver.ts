@@ -4,7 +4,6 @@
  */
 import { pushAll } from '../../collections/long-lists.js';
 import path from 'node:path';
-import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { createMachine } from '../../protocols/machines.js';
 import { chartSvgOf } from '../../recording/chart-svg.js';
 import { periodCsvOf } from '../../views/charts/period-csv.js';
@@ -18,23 +17,16 @@ import {
 import type { NewFile } from '../../system/save-place.js';
 import { scenarioText } from '../../sim/shrink/script.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
-import { finishFile, type RunSaver, type UserRequest } from '../../tui/run-saver.js';
+import { finishFile, type RunSaver } from '../../tui/run-saver.js';
 import type { SaveRequest } from '../../tui/state/state.js';
 import { formatQuantity, formatSeconds, formatThousands } from '../../views/words/words.js';
 import { savedDiagram } from './saved-diagram.js';
 import type { Installation } from '../basics/installation.js';
 import { pageRecordsMax, runPageText } from '../output/export-page.js';
 import { recordingChunks } from '../output/record-file.js';
-import { isDeepStrictEqual } from 'node:util';
-import { type Document, parseDocument } from 'yaml';
-import { presetNames } from '../../preset/load.js';
-import { isProtocolFile } from '../basics/run-options.js';
-import { applyOverrides } from '../../preset/overrides.js';
-import { isPlannable, timedFaultsOf } from '../../preset/write-faults.js';
-import { createPresetClock } from '../../views/trace/preset-clock.js';
 import { ownCommand } from '../../system/own-command.js';
-import { RunningTime } from '../../views/trace/running-time.js';
 import { recordedPartText } from '../../views/words/missed-records.js';
+import { savePlayedPreset } from './played-preset.js';
 
 const fileExtensions: { readonly [what in SaveRequest['what']]: string } = {
   recording: 'ndjson',
@@ -75,16 +67,14 @@ export function createRunSaver(
       const svg = run.charts && chartSvgOf(run.charts.series, run.charts.atMs);
       return svg ? finishFile(createFile(), svg, 'the charts') : nothingToSave;
     }
+    if (what === 'preset') {
+      const changes = run.openedTarget === null ? [] : runOverridesOf(run.openedTarget);
+      return savePlayedPreset(run, { installation, changes, createFile });
+    }
     const made =
-      what === 'preset'
-        ? await presetWithManualFaults(
-            run,
-            installation,
-            run.openedTarget === null ? [] : runOverridesOf(run.openedTarget),
-          )
-        : what === 'scenario'
-          ? await exportScenario(first, run.records)
-          : savedDiagram(what, first, run.records, run.diagramPart);
+      what === 'scenario'
+        ? await exportScenario(first, run.records)
+        : savedDiagram(what, first, run.records, run.diagramPart);
     if ('problem' in made) return { isSaved: false, text: made.problem };
     return finishFile(createFile(), made.text, made.note);
   };
@@ -189,71 +179,5 @@ async function exportScenario({ preset }: RunStartRecord, records: readonly Trac
     return {
       problem: 'This run cannot be saved as a scenario. Save it with :record.',
     };
-  }
-}
-
-const playedTitleSuffix = ', as played';
-
-type PlayedRun = {
-  readonly records: readonly TraceRecord[];
-  readonly userRequests: readonly UserRequest[];
-  readonly runningTime?: RunningTime;
-  readonly openedTarget: HomeTarget | null;
-};
-
-/**
- * Converts a run to the text of a new preset. Starts from the run's original preset and applies the overrides in
- * `changes`. Each fault that the user injected by hand becomes a scheduled fault.
- */
-async function presetWithManualFaults(
-  { records, userRequests, openedTarget, runningTime = new RunningTime() }: PlayedRun,
-  { presetsFolder }: Installation,
-  changes: readonly string[] = [],
-): Promise<{ readonly text: string; readonly note: string } | { readonly problem: string }> {
-  const [first] = records;
-  if (openedTarget?.type !== 'preset' || !/^[^/]+$|\.ya?ml$/i.test(openedTarget.name) || first?.kind !== 'run') {
-    return { problem: 'Only a run that you opened from a preset can be saved as a preset.' };
-  }
-  if (isProtocolFile(openedTarget.name))
-    return { problem: 'A preset cannot name a protocol file. Save this run with :record.' };
-  const isShipped = (await presetNames(presetsFolder)).includes(openedTarget.name);
-  const file = isShipped ? path.join(presetsFolder, `${openedTarget.name}.yaml`) : openedTarget.name;
-  const read = readUserFile(file, fileBytesMax.scenario);
-  if (!read.ok) return { problem: `${file}: ${read.reason}.` };
-  const document = parseDocument(read.text);
-  writeOverrides(document, changes);
-  const clock = createPresetClock(records, first.preset, runningTime);
-  const faults = timedFaultsOf(
-    userRequests.map(({ atMs, request }) => ({ atMs: Math.max(0, Math.round(clock.toPresetMs(atMs))), request })),
-    first.preset,
-  );
-  const earliest = userRequests.find(({ request }) => isPlannable(request));
-  if (earliest === undefined || faults.length === 0)
-    return { problem: 'There are no faults to save yet. Kill a node or cut a link first.' };
-  if (!document.has('faults')) document.set('faults', document.createNode([]));
-  for (const fault of faults) document.addIn(['faults'], document.createNode(fault, { flow: true }));
-  const title = String(document.get('title'));
-  document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
-  // Save the run's speed (its pace) too. Faults fire at fixed times, so at a different speed they would hit different
-  // messages.
-  const pace = clock.paceAt(earliest.atMs);
-  document.set('pace', pace);
-  if (pace !== 'full') document.set('headless', pace);
-  document.set('seed', first.preset.seed);
-  const savedCount = userRequests.filter(({ request }) => isPlannable(request)).length;
-  const note =
-    savedCount === userRequests.length
-      ? formatQuantity(savedCount, 'fault')
-      : `${savedCount} of your ${userRequests.length} actions (a preset cannot store the rest)`;
-  return { text: document.toString({ lineWidth: 0 }), note };
-}
-
-/** Writes the changed settings into the document. Everything else stays as it is, with its comments. */
-function writeOverrides(document: Document, changes: readonly string[]): void {
-  const before: unknown = document.toJS();
-  const changed = applyOverrides({ data: before, locationOf: () => '' }, changes);
-  if (!changed.ok) throw new Error(`cannot write this run's settings into the preset: ${changed.reason}`);
-  for (const [key, value] of Object.entries(changed.uncheckedPreset.data as object)) {
-    if (!isDeepStrictEqual(value, Reflect.get(before as object, key))) document.set(key, document.createNode(value));
   }
 }

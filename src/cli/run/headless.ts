@@ -23,6 +23,7 @@ import { loadRun } from '../basics/load-run.js';
 import type { RunToStart } from '../basics/run-to-start.js';
 import { missingWorkloadOf } from '../../preset/kind.js';
 import { fewerRecordsAdvice } from '../../views/words/missed-records.js';
+import { timeLimitMsOf, withLoadEnded } from '../../schema/planned-requests.js';
 
 /** Runs the cluster. Resolves to the exit code after all processes of the cluster have exited. */
 async function runHeadless(
@@ -93,7 +94,7 @@ async function judgeCluster(
   });
   const { timeScale } = paces[pace];
   let readyAtMs: number | null = null;
-  const { withinMs } = preset.expect;
+  const withinMs = timeLimitMsOf(preset);
   let overtimeMs = 0;
   /** The time limit stays ahead of a user's protocol as long as that moves forward. */
   const elapsedMs = (): number => {
@@ -237,5 +238,10 @@ export async function runPresetHeadless(
   if (missing !== null) return exitWithUsageError(`the preset "${nameOrPath}" ${missing.reason}; ${missing.advice}`);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
   const { pace, headlessPace = 'full' } = loaded.preset;
-  return runHeadless(loaded, isPaced ? pace : headlessPace, options, installation);
+  return runHeadless(
+    { ...loaded, preset: withLoadEnded(loaded.preset) },
+    isPaced ? pace : headlessPace,
+    options,
+    installation,
+  );
 }

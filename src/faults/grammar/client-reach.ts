@@ -28,6 +28,14 @@ export function bestPlacedClient(network: Network, proposer: NodeId | null): Nod
   return best?.client;
 }
 
+/** Returns the client that is to send a value. Undefined if it does not run. */
+export function senderOf(
+  network: Network,
+  { client = null, proposer }: { readonly client?: NodeId | null; readonly proposer: NodeId | null },
+): NodeId | undefined {
+  return client === null ? bestPlacedClient(network, proposer) : [client].find(network.isRunning);
+}
+
 /**
  * Where a client should send a typed value of a decree: the first running proposer, in the order in which the client
  * would fail over. Null leaves the choice to the client: if no proposer runs, and in protocols whose clients follow a

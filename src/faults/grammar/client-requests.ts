@@ -26,10 +26,10 @@ export function problemOfProposal(
 /** Checks the value for which a decree is to be opened. */
 export function problemOfSoleValue(
   configuration: ClusterLayout,
-  only: Pick<ProposeRequest, 'value' | 'proposer'>,
+  only: Pick<ProposeRequest, 'value' | 'proposer'> & Partial<Pick<ProposeRequest, 'client'>>,
 ): string | null {
   if (decisionUnitOf(configuration) !== 'decree') return 'this cluster has slots, so no decree can be opened in it';
-  return problemOfProposal(configuration, { type: 'propose', ...only, client: null });
+  return problemOfProposal(configuration, { type: 'propose', client: null, ...only });
 }
 
 export function problemOfLoad(configuration: ClusterLayout, { client, workload }: LoadRequest): string | null {

@@ -8,10 +8,8 @@ import { isNodeFault } from '../../schema/node-faults.js';
 import type { PlannedAction, RuleAction } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
-import { didYouMean } from '../../views/words/nearest.js';
 import { allLinks, type Fault } from './fault.js';
 import {
-  isGroupWord,
   linksText,
   type NamedNodes,
   nodesText,
@@ -19,6 +17,7 @@ import {
   parseOneNode,
   parseProcessGroup,
   type ParseResult,
+  splitAtGroup,
   splitFaultWords,
 } from './fault-grammar.js';
 import { cutOf } from './network-change.js';
@@ -44,19 +43,17 @@ export const faultActionUsage: readonly string[] = [
   'heal',
 ];
 
-const plannedVerbs: readonly string[] = [
+export const plannedVerbs: readonly string[] = [
   ...new Set(['start', ...processVerbs, ...faultActionUsage.map((form) => form.split(' ')[0] ?? '')]),
 ];
 
-/** Parses any fault. A command about a process or a disk may name a group, and then stands for one action a node. */
+/** Parses any fault. A command about a process or a disk may name several nodes, and then has an action for each. */
 export function parsePlannedActions(text: string, scene: CommandScene): ParseResult<readonly PlannedAction[]> {
-  const [verb = '', subject = '', ...rest] = text.trim().split(/\s+/);
-  if (!plannedVerbs.includes(verb)) {
-    const hint = didYouMean(verb, plannedVerbs) || `. A fault begins with one of: ${plannedVerbs.join(', ')}.`;
-    return requestRejected(`"${verb}" is not a fault${hint}`);
-  }
+  const [verb = '', ...typed] = text.trim().split(/\s+/);
   const isOfOneNode = verb === 'start' || processVerbs.includes(verb) || nodeFaultVerbs.includes(verb);
-  const group = isOfOneNode && isGroupWord(subject, scene.names) ? parseProcessGroup(subject, scene.names) : null;
+  const split = isOfOneNode ? splitAtGroup([verb, ...typed], scene.names) : null;
+  const group = split && parseProcessGroup(split.group, scene.names);
+  const rest = split?.rest ?? [];
   if (group?.ok === false) return group;
   const texts = group?.value.map((node) => [verb, nodesText([node], scene.names), ...rest].join(' ')) ?? [text];
   const actions: PlannedAction[] = [];

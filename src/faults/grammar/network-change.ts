@@ -1,5 +1,5 @@
 /** What an action does to the faults of the network, and which actions lead from one set of faults to another. */
-import type { PlannedAction, RuleAction } from '../../schema/preset.js';
+import type { PlannedAction, RuleAction, TimedAction } from '../../schema/preset.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { AffectedLinks, FaultEffect, LinkFault } from '../link-fault.js';
 import { withLinkCut, withLossRatio } from '../rules.js';
@@ -19,9 +19,15 @@ type NetworkChange = NetworkRequest | RuleAction;
 
 const changeTypes: readonly string[] = ['loss', 'partition', 'cut', 'faults', 'links', 'mend', 'end-faults'];
 
-export const isNetworkChange = <Action extends PlannedAction | SessionRequest>(
+export const isNetworkChange = <Action extends TimedAction | SessionRequest>(
   action: Action,
 ): action is Extract<Action, NetworkChange> => changeTypes.includes(action.type);
+
+/** Returns what the action does to the network, as far as that is known before the run. */
+export function networkChangeOf(action: TimedAction | SessionRequest): NetworkChange | null {
+  if (action.type === 'heal-all') return { type: 'end-faults', which: 'all' };
+  return isNetworkChange(action) ? action : null;
+}
 
 export function faultsAfter(change: NetworkChange, { rules, groups }: NetworkFaults): NetworkFaults {
   switch (change.type) {

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { createJudge } from '../../checker/judge.js';
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
 import { findNamedNode, noSuchNodeText, parseNodes } from '../../faults/grammar/fault-grammar.js';
-import { arePartitioned } from '../../faults/rules.js';
+import { workingLeaderOf } from '../../faults/grammar/leader.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
 import type { Preset } from '../../schema/preset.js';
 import type { RecordListener, SessionRequest } from '../../schema/session.js';
 import { createClusterView } from '../../views/cluster/cluster-view.js';
-import { type ClusterView, currentConfiguration, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { PaxosError } from '../paxos-error.js';
 import { toVerdict } from '../verdict.js';
 import type { ClusterCalls, ClusterPlan, StartedCluster, StoppedCluster } from './calls.js';
@@ -193,14 +193,4 @@ export class DrivenCluster implements ClusterCalls {
       look();
     });
   }
-}
-
-/** A leader that is paused or cut off still believes that it leads, but the others are about to replace it. */
-function workingLeaderOf({ leader, nodes, logView, faultSettings }: ClusterView): NodeView | null {
-  const found = leader === null ? undefined : nodes.get(leader);
-  if (found?.processState !== 'up') return null;
-  const voters = logView === null ? null : currentConfiguration(logView);
-  if (voters === null) return found;
-  const reached = voters.members.filter(({ node }) => !arePartitioned(faultSettings?.groups ?? [], found.node, node));
-  return reached.length >= voters.quorums.phase2 ? found : null;
 }

@@ -46,6 +46,21 @@ function wordsShape(expected: string, about: string) {
 
 const nodeShape = (about: string) => wordsShape("a node's name (such as a2) or id, a role, or all", about);
 
+/** A list stands for its nodes, one after the other. */
+function nodesShape(about: string) {
+  const words = nodeShape(about);
+  const list = v.pipe(
+    v.array(nodeShape('One of the nodes.')),
+    v.minLength(1, 'expected at least one node, found an empty list'),
+    v.transform((nodes) => nodes.join(' ')),
+  );
+  const either = v.lazy((input) => {
+    if (input === undefined) return v.union([words, list]);
+    return Array.isArray(input) ? list : words;
+  });
+  return describe(either, about);
+}
+
 /** A fault that is written either in the words of the `:` prompt, or as a mapping or list, as in the first release. */
 function wordsOrShape<Shape extends v.GenericSchema>(shape: Shape, example: string, about: string) {
   const words = wordsShape(`a string such as "${example}"`, `${about} Example: "${example}".`);
@@ -103,8 +118,8 @@ const lossBurstShape = sectionShape({
 
 export const faultRuleShape = (protocol: Protocol) =>
   sectionShape({
-    from: v.optional(nodeShape('Only messages from this node or role are affected.')),
-    to: v.optional(nodeShape('Only messages to this node or role are affected.')),
+    from: v.optional(nodesShape('Only messages from this node or role are affected.')),
+    to: v.optional(nodesShape('Only messages to this node or role are affected.')),
     types: v.optional(
       describe(
         v.array(
@@ -172,7 +187,7 @@ const crashSectionShape = (protocol: Protocol) =>
 
 function linkShape(protocol: Protocol, about: string) {
   const { from, to } = examplesOf(protocol);
-  const section = sectionShape({ from: nodeShape('The sender.'), to: nodeShape('The receiver.') });
+  const section = sectionShape({ from: nodesShape('The sender.'), to: nodesShape('The receiver.') });
   return wordsOrShape(section, `${from} -> ${to}`, about);
 }
 
@@ -189,21 +204,21 @@ const commandShape = (example: string, about: string) =>
   v.optional(wordsShape(`a string such as "${example}"`, `${about} Example: "${example}".`));
 
 const actionFieldShapes = (protocol: Protocol) => ({
-  do: commandShape('loss 20% acceptors -> learners', 'Any fault that you can type at the ":" prompt.'),
-  start: v.optional(nodeShape('Starts this node at the time given by "at". Until then, the node is down.')),
-  stop: v.optional(nodeShape('Shuts this node down cleanly. To crash the node instead, use "kill".')),
-  kill: v.optional(nodeShape('Kills this node (SIGKILL).')),
-  restart: v.optional(nodeShape('Restarts this node.')),
+  do: commandShape('loss 20% acceptors -> learners', 'A fault or a request, as you type it at the ":" prompt.'),
+  start: v.optional(nodesShape('Starts this node at the time given by "at". Until then, the node is down.')),
+  stop: v.optional(nodesShape('Shuts this node down cleanly. To crash the node instead, use "kill".')),
+  kill: v.optional(nodesShape('Kills this node (SIGKILL).')),
+  restart: v.optional(nodesShape('Restarts this node.')),
   wipe: v.optional(
     describe(
-      v.union([v.boolean(), nodeShape('The node that restarts.')], expectedMessage('a node, or true or false')),
+      v.union([v.boolean(), nodesShape('The node that restarts.')], expectedMessage('a node, or true or false')),
       'Restarts this node with an empty disk. You can also add "wipe: true" to a "restart". ' +
         'If the node is an acceptor, it no ' +
         'longer votes, because it has forgotten its promises.',
     ),
   ),
-  pause: v.optional(nodeShape('Pauses this node (SIGSTOP).')),
-  resume: v.optional(nodeShape('Resumes this node (SIGCONT).')),
+  pause: v.optional(nodesShape('Pauses this node (SIGSTOP).')),
+  resume: v.optional(nodesShape('Resumes this node (SIGCONT).')),
   loss: v.optional(
     shareShape('loss', 'From this time on, messages are lost with this probability. Use 0 to end the loss.'),
   ),
@@ -225,17 +240,17 @@ const actionFieldShapes = (protocol: Protocol) => ({
 const nodeFaultShapes = (protocol: Protocol) =>
   ({
     crash: v.optional(crashShape(protocol, 'Crashes a node at an exact step, or at once if only the node is named.')),
-    spare: v.optional(nodeShape('Cancels the planned crash of this node.')),
+    spare: v.optional(nodesShape('Cancels the planned crash of this node.')),
     'slow-disk': commandShape(
       `${examplesOf(protocol).to} 500ms`,
       `Every sync of this node's disk takes this much longer. Use 0 to end that. ${slowedDownNote}`,
     ),
     lie: v.optional(
-      nodeShape(
+      nodesShape(
         'The disk of this node starts to lie: it reports writes as saved, but loses them when the node stops or crashes.',
       ),
     ),
-    honest: v.optional(nodeShape('Undoes the fault "lie": the disk of this node really saves every write again.')),
+    honest: v.optional(nodesShape('Undoes the fault "lie": the disk of this node really saves every write again.')),
   }) satisfies { readonly [Verb in NodeFaultVerb]: v.GenericSchema };
 
 export type ActionKey = keyof ReturnType<typeof actionFieldShapes>;
@@ -253,8 +268,13 @@ export function plannedFaultShape(protocol: Protocol) {
     sectionShape({
       at: durationShape(`When the fault happens, counted from the moment all nodes are ready. ${slowedDownNote}`),
       ...actionFieldShapes(protocol),
-      node: v.optional(nodeShape('Use together with "loss": only messages to and from this node are affected.')),
+      node: v.optional(nodesShape('Use together with "loss": only messages to and from this node are affected.')),
+      client: v.optional(wordsShape("a client's name, such as c3", 'The client that sends the request of "do".')),
     }),
+    v.check(
+      (fault) => fault.client === undefined || fault.do !== undefined,
+      '"client" works only together with a request, such as "do: propose 99"',
+    ),
     v.check(
       ({ restart, wipe = false }) => restart === undefined || typeof wipe === 'boolean',
       ({ input }) => `beside "restart", "wipe" must be true or false, found ${quote(input.wipe)}`,

@@ -5,7 +5,7 @@ import { requestRejected } from '../../schema/session.js';
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { findNamedNode, isGroupWord, parseNodes } from '../../faults/grammar/fault-grammar.js';
+import { findNamedNode, isGroupWord, parseNodes, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
 import { readDisk } from '../world/disk.js';
 import {
   diskOf,
@@ -136,7 +136,7 @@ export function processCommand(
 ): CommandResult {
   const { action, node: name } = move;
   const { world } = cluster;
-  if (isGroupWord(name, namedNodesOf(cluster))) return groupCommand(scenario, cluster, move);
+  if (/,./.test(name) || isGroupWord(name, namedNodesOf(cluster))) return groupCommand(scenario, cluster, move);
   const node = findNamedNode(namedNodesOf(cluster), name)?.node;
   if (node === undefined) return requestRejected(unknownNodeReason(cluster, name));
   if (action === 'restart' || action === 'wipe') return restartAndDescribe(scenario, cluster, node, action === 'wipe');
@@ -152,7 +152,7 @@ export function processCommand(
 }
 
 function groupCommand(scenario: ScenarioState, cluster: ScenarioCluster, move: MoveOf<'process'>): CommandResult {
-  const group = parseNodes([move.node], namedNodesOf(cluster));
+  const group = parseNodes(splitFaultWords(move.node), namedNodesOf(cluster));
   if (!group.ok) return group;
   const lines = group.value.flatMap((node) => {
     const result = processCommand(scenario, cluster, { ...move, node: cluster.label(node) });

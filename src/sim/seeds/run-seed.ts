@@ -20,6 +20,7 @@ import { hasFailed, type RandomSchedule, type ScheduleOutcome } from '../schedul
 import { formatThousands } from '../../views/words/words.js';
 import { createTraceHash, type TraceHash } from './trace-hash.js';
 import { type IdleFault, IdleFaults } from '../../views/trace/idle-faults.js';
+import { planEndMsOf, timeLimitMsOf, withLoadEnded } from '../../schema/planned-requests.js';
 
 export type SeedRunOptions = {
   readonly preset: Preset;
@@ -67,13 +68,14 @@ const presetEventsMax = 1_000_000;
 
 /** Runs the preset as written, with its fault rules and crashes, until its expectation is met or has failed. */
 export function runPreset({
-  preset,
+  preset: written,
   seed,
   createMachine,
   onRecord,
   untilMs = 0,
   eventsMax = presetEventsMax,
 }: SeedRunOptions): SeedResult {
+  const preset = withLoadEnded(written);
   const expectation = createExpectation();
   const idle = new IdleFaults();
   let slots = 0;
@@ -89,8 +91,10 @@ export function runPreset({
   const pace = simulatedPace(paceName);
   const world = createWorld({ preset, seed, createMachine, pace, onRecord: (record) => recordConsumer.fold(record) });
   const atFullPaceMs = (): number => world.nowMs() / pace.timeScale;
-  const isSettled = (): boolean => atFullPaceMs() >= untilMs && expectation.state(atFullPaceMs()).state !== 'open';
-  const { withinMs } = preset.expect;
+  const earliestEndMs = Math.max(untilMs, planEndMsOf(preset));
+  const isSettled = (): boolean =>
+    atFullPaceMs() >= earliestEndMs && expectation.state(atFullPaceMs()).state !== 'open';
+  const withinMs = timeLimitMsOf(preset);
   const limitMs = Math.max(withinMs, untilMs) * pace.timeScale;
   const isEarly = world.runUntil(isSettled, { atMs: limitMs, events: eventsMax });
   const isCutOff = !isEarly && world.eventCount() >= eventsMax;

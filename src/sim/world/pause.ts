@@ -10,7 +10,7 @@ import type { FaultSettings, RuleMessageType } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Timer } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
-import type { PlannedAction } from '../../schema/preset.js';
+import type { TimedEvent } from '../../schema/preset.js';
 import type { DueTimes } from '../../views/trace/pause-step.js';
 import { isPartOfWave } from '../../views/trace/steps.js';
 import { ruleMessageTypeOf } from '../../views/words/json-words.js';
@@ -25,8 +25,8 @@ export type DueEvent =
   | DueDatagram
   | { readonly type: 'timer'; readonly node: NodeId; readonly incarnation: number; readonly timer: Timer }
   | { readonly type: 'sync'; readonly node: NodeId; readonly incarnation: number }
-  /** A planned fault of the preset. */
-  | { readonly type: 'plan'; readonly action: PlannedAction }
+  /** A planned fault or request of the preset. */
+  | { readonly type: 'plan'; readonly event: TimedEvent }
   | { readonly type: 'call'; readonly call: () => void };
 
 const lost: DeliveryFault = { fate: 'lost', delayMs: 0 };

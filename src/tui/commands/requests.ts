@@ -4,25 +4,27 @@ import { isProcessRequest } from '../state/pending-requests.js';
 import type { ScreenCommand } from '../state/state.js';
 import type { CommandContext, OpenRun } from './context.js';
 import { loadingRecordsMin } from '../state/facts.js';
+import { isWorkRequest } from '../../schema/work-request.js';
+import type { UserRequest } from '../run-saver.js';
 
 export async function sendRequest(
   { store, run }: CommandContext,
   { request, doneText, undoableChange }: Extract<ScreenCommand, { type: 'request' }>,
 ): Promise<void> {
   if (run === null) return;
-  const atMs = store.facts.elapsedMs;
-  const answer = await sendInOrder(run, request);
+  const { answered, sent } = sendNow(run, request);
+  const answer = await answered;
   // A paused cluster answers when all its records are in, so Left need not wait for them to be sorted.
   if (run.feed.cluster.isPaused && run.feed.pendingRecordCount < loadingRecordsMin) run.feed.flushReorderBuffer();
   if (!answer.ok) {
     store.dispatch({ type: 'refused', text: answer.reason, requests: [request] });
     return;
   }
-  if (run.isStoppedByLookingBack && ['propose', 'next-decree', 'load'].includes(request.type)) {
+  if (run.isStoppedByLookingBack && isWorkRequest(request)) {
     run.isStoppedByLookingBack = false;
     run.session.clock?.run();
   }
-  if (!isPauseRequest(request)) run.userRequests.push({ atMs, request });
+  if (!isPauseRequest(request)) run.userRequests.push(sent);
   store.dispatch({ type: 'taken', text: doneText, undoableChange: undoableChange ?? null });
 }
 
@@ -37,16 +39,16 @@ export async function sendRequests(
   if (run === null) return;
   const lateReleases = run.subscription?.lateReleases;
   const refusals = new Map<SessionRequest, string>();
-  const firstRelease = command.requests.find(({ type }) => type === 'held');
+  const firstRelease = command.isByHand === true ? null : command.requests.find(({ type }) => type === 'held');
   for (const request of command.requests) {
-    const atMs = store.facts.elapsedMs;
-    const answer = await sendInOrder(run, request);
+    const { answered, sent } = sendNow(run, request);
+    const answer = await answered;
     // A released message is listed as held until its receiver reports the step, which may wait for a disk.
     const mayBeReleased = request.type === 'held' && command.releasesRest === true;
     if (!answer.ok && !mayBeReleased) refusals.set(request, answer.reason);
-    else if (request.type !== 'held') run.userRequests.push({ atMs, request });
+    else if (request.type !== 'held' || firstRelease === null) run.userRequests.push(sent);
     // A preset cannot name single messages, and has one action that releases them all.
-    if (request === firstRelease) run.userRequests.push({ atMs, request: { type: 'release' } });
+    if (request === firstRelease) run.userRequests.push({ ...sent, request: { type: 'release' } });
   }
   const [first] = refusals.values();
   const { doneText, undoableChange = null } = command;
@@ -58,6 +60,20 @@ export async function sendRequests(
       requests: [...refusals.keys()],
     });
   if (command.releasesRest === true) lateReleases?.begin();
+}
+
+/** The present on the clock of the records. The screen may be behind it, and a quiet cluster has no recent record. */
+export const runNowMs = ({ session, feed }: OpenRun): number =>
+  session.clock?.nowMs() ?? session.nowMs?.() ?? feed.cluster.lastRecordAtMs;
+
+function sendNow(
+  run: OpenRun,
+  request: SessionRequest,
+): { readonly answered: Promise<SessionAnswer>; readonly sent: UserRequest } {
+  const seenNetwork = run.feed.cluster.faultSettings;
+  const answered = sendInOrder(run, request);
+  // A simulation moves its clock on when it takes the request.
+  return { answered, sent: { atMs: runNowMs(run), request, seenNetwork } };
 }
 
 /** A restart waits for the real process to end. Later requests about that process must not overtake it. */

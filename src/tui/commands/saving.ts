@@ -5,6 +5,7 @@ import { diagramPartOf, finishFile, readFirstRecords, recordsToSave, saveEventLo
 import { longRunEventsMin } from '../state/facts.js';
 import { areChartsShown, type Notice, type SaveRequest } from '../state/state.js';
 import type { CommandContext } from './context.js';
+import { runNowMs } from './requests.js';
 
 export async function saveRun(context: CommandContext, asked: SaveRequest): Promise<void> {
   const { store, run, runSaver, unreportedSaves } = context;
@@ -29,6 +30,7 @@ export async function saveRun(context: CommandContext, asked: SaveRequest): Prom
     records: recordsToSave(wish.what, timeline, diagramPart),
     openedTarget: store.state.openedTarget,
     userRequests,
+    savedAtMs: runNowMs(run),
     runningTime: timeline.timeMarks.runningTime,
     diagramPart,
     charts: { series: store.facts.traffic.series, atMs: store.facts.elapsedMs },

@@ -33,7 +33,7 @@ import {
   startAgain,
   switchToTarget,
 } from './run-keys.js';
-import { loadUsage, parseLoad } from './load-commands.js';
+import { parseLoad } from './load-commands.js';
 import { parseProcessAction } from '../../faults/grammar/fault-command.js';
 import { processVerbs } from '../../faults/grammar/process-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -41,9 +41,10 @@ import { type SentenceLevel, sentenceLevels } from '../../views/sentences/senten
 import { tourNames } from '../state/tour.js';
 import type { HomeTarget } from '../state/menu.js';
 import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
-import { parseGroupCommand } from './node-groups.js';
+import { parseGroupCommand, parseLeaderCommand } from './node-groups.js';
 import { parsePauseAt, pauseAtUsage, resumeCluster } from './pause-keys.js';
 import { isInBrowser, needsComputerText } from '../../system/platform.js';
+import { loadUsage } from '../../faults/grammar/load-command.js';
 
 // The commands `record`, `export` and `save`, which write files.
 
@@ -270,7 +271,7 @@ export const commandUsage: readonly string[] = [
   ...loadUsage,
   'slot 42',
   'slots',
-  'next decree',
+  'next decree [VALUE] [PROPOSER]',
   ...clockCommandUsage,
   'filter TEXT',
   'search TEXT',
@@ -356,6 +357,8 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   }
   if (verb === 'pause' && words[0] === 'at') return parsePauseAt(words.slice(1), facts);
   if (isOperation && !commandVerbs.includes(verb)) return parseProposeCommand(text, state, facts);
+  const ofLeader = parseLeaderCommand(text, { state, facts }, (named) => parseCommand(named, state, facts));
+  if (ofLeader !== null) return ofLeader;
   const isOfOneNode = processVerbs.includes(verb) || nodeFaultVerbs.includes(verb);
   return (
     (isOfOneNode
@@ -372,7 +375,7 @@ const listCommands: KeyEffect = (state) => transitionTo(typeText(showHelp(state)
 
 function parseRunCommand(verb: string, words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
   const rest = words.join(' ');
-  const { parseProposeCommand, unavailableReasons } = protocolScreenOf(facts);
+  const { parseProposeCommand, parseNextDecreeProposal, unavailableReasons } = protocolScreenOf(facts);
   switch (verb) {
     case 'pace': {
       const pace = paceNames.find((name) => name === rest);
@@ -388,12 +391,14 @@ function parseRunCommand(verb: string, words: readonly string[], state: State, f
         : requestRejected(unavailableReasons.whyNoMembershipChange);
     case 'load':
       return unavailableReasons.whyNoLoad === null
-        ? parseLoad(words, facts)
+        ? parseLoad(rest, facts)
         : requestRejected(unavailableReasons.whyNoLoad);
     case 'next': {
-      if (rest !== 'decree') return requestRejected('Did you mean "next decree"?');
+      if (words[0] !== 'decree') return requestRejected('Did you mean "next decree"?');
       const refusal = mayOpenNextDecree(state, facts);
-      return refusal === null ? parsedCommands(openNextDecree) : requestRejected(refusal);
+      if (refusal !== null) return requestRejected(refusal);
+      if (words.length === 1) return parsedCommands(openNextDecree);
+      return parseNextDecreeProposal?.(words.slice(1).join(' '), facts) ?? requestRejected('It takes no value here.');
     }
     default:
       return requestRejected(`"${verb}" is not a command.`);

@@ -46,6 +46,7 @@ import { asSentence } from '../../faults/grammar/fault-command.js';
 import { lineOf, splitAtCursor } from '../state/edited-line.js';
 import { editKeys, withLine } from './edit-keys.js';
 import { reachesDashboard } from './browser-keys.js';
+import { parseLeaderCommand } from './node-groups.js';
 
 const leavingHint = reachesDashboard('ctrl-c') ? 'Ctrl-C quits.' : 'Esc cancels.';
 
@@ -274,7 +275,11 @@ function parseFaultInput(text: string, state: State, facts: RunFacts): ParsedCom
   const replaced = state.overlay?.type === 'input' ? state.overlay.replacedFault : null;
   const refusal = mayControl(state, facts);
   if (refusal !== null) return { ok: false, reason: refusal };
-  return parseFaultCommand(text, state, facts, replaced) ?? parseCommand(text, state, facts);
+  return (
+    parseLeaderCommand(text, { state, facts }, (named) => parseFaultInput(named, state, facts)) ??
+    parseFaultCommand(text, state, facts, replaced) ??
+    parseCommand(text, state, facts)
+  );
 }
 
 // Tab completion: extends the last word to the longest common prefix of the candidates.

@@ -70,7 +70,10 @@ export const messageKeys: KeySection = {
           Array.from({ length: flight.copies }, () => requestFor(flight, 'deliver')),
         );
         const doneText = `Delivered ${formatQuantity(requests.length, 'message')}.`;
-        return transitionTo({ ...state, selectedMessageKey: null }, { type: 'requests', requests, doneText });
+        return transitionTo(
+          { ...state, selectedMessageKey: null },
+          { type: 'requests', requests, doneText, isByHand: true },
+        );
       },
       whyUnavailable: mayControl,
     },

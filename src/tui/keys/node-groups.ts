@@ -1,5 +1,5 @@
-/** Carries out a command about one node for a group of nodes, as in "restart all" or "kill acceptors". */
-import { isGroupWord, parseProcessGroup } from '../../faults/grammar/fault-grammar.js';
+/** Carries out a command for the nodes that it describes, as in "kill acceptors", "kill c5 c6" or "kill leader". */
+import { parseProcessGroup, splitAtGroup } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { formatNodes } from '../../views/words/words.js';
@@ -7,7 +7,14 @@ import { nodeLabelIn, nodesOf, type RunFacts } from '../state/facts.js';
 import { type ParsedCommand, parsedCommands, type State } from '../state/state.js';
 import { isNodeFault } from '../../schema/node-faults.js';
 import { paceNoteOf } from '../../faults/grammar/node-fault-kinds.js';
-import { expectedNodes } from '../state/pending-requests.js';
+import { expectedNode, expectedNodes } from '../state/pending-requests.js';
+import {
+  namesLeader,
+  noLeaderReason,
+  problemOfLeader,
+  withLeader,
+  workingLeaderOf,
+} from '../../faults/grammar/leader.js';
 
 const running = { state: 'running', fits: isAlive };
 /** The nodes of a group that a verb leaves alone: "kill all" does not fail because one is dead already. */
@@ -19,13 +26,20 @@ const conditions: { readonly [verb: string]: { readonly state: string; fits(node
   resume: { state: 'paused', fits: ({ processState }) => processState === 'paused' },
 };
 
-/** Returns null unless the second word names a group. `parse` gets the command for each node of the group. */
+function noneText(group: readonly string[]): string {
+  if (group.length > 1) return 'None of these nodes';
+  return group[0] === 'all' ? 'No node' : `None of the ${group[0]}`;
+}
+
+/** Returns null unless a role or several nodes follow the verb. `parse` gets the command for each node of the group. */
 export function parseGroupCommand(
-  [verb = '', group = '', ...rest]: readonly string[],
+  [verb = '', ...words]: readonly string[],
   { state, facts }: { readonly state: State; readonly facts: RunFacts },
   parse: (words: readonly string[]) => ParsedCommand,
 ): ParsedCommand | null {
-  if (!isGroupWord(group, nodesOf(facts))) return null;
+  const split = splitAtGroup([verb, ...words], nodesOf(facts));
+  if (split === null) return null;
+  const { group, rest } = split;
   const named = parseProcessGroup(group, nodesOf(facts));
   if (!named.ok) return named;
   const condition = conditions[verb];
@@ -38,10 +52,7 @@ export function parseGroupCommand(
   );
   const [first] = taken;
   if (first === undefined)
-    return (
-      results[0]?.parsed ??
-      requestRejected(`${group === 'all' ? 'No node' : `None of the ${group}`} is ${condition?.state ?? 'known'}.`)
-    );
+    return results[0]?.parsed ?? requestRejected(`${noneText(group)} is ${condition?.state ?? 'known'}.`);
   if (taken.length === 1) return parsedCommands(first.command);
   const whom = formatNodes(
     taken.map(({ node }) => node),
@@ -54,4 +65,20 @@ export function parseGroupCommand(
     requests: taken.map(({ command }) => command.request),
     doneText: `Done for ${whom}: ${[verb, ...rest].join(' ')}${paceNote}.`,
   });
+}
+
+/** Returns null unless the command says "leader". `parse` gets it with the node's name in that place. */
+export function parseLeaderCommand(
+  text: string,
+  { state, facts }: { readonly state: State; readonly facts: RunFacts },
+  parse: (text: string) => ParsedCommand,
+): ParsedCommand | null {
+  const { preset } = facts.cluster;
+  if (preset === null || !namesLeader(text, preset.configuration)) return null;
+  const problem = problemOfLeader(text, preset);
+  if (problem !== null) return requestRejected(problem);
+  const leader = workingLeaderOf(facts.cluster);
+  return leader !== null && expectedNode(state, facts, leader.node)?.processState === 'up'
+    ? parse(withLeader(text, leader.label))
+    : requestRejected(`Nothing was done, since ${noLeaderReason}. Wait for the election, or name a node.`);
 }

@@ -15,6 +15,8 @@ import { promptInPresent } from './time-keys.js';
 import { expectedNode, pendingProcessRequest } from '../state/pending-requests.js';
 import { nodeKeyRank, viewerRank } from './footer-keys.js';
 import { ask, type KeySection, mayControl, type Permission, suggestLosses } from './key-row.js';
+import { unsafeRestartReason } from '../../faults/grammar/due-event.js';
+import { asSentence } from '../../faults/grammar/fault-command.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
 const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
@@ -169,8 +171,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
 
 /** Says why it is unsafe to restart this node, or returns null. */
 export function restartDanger(node: NodeView, facts: RunFacts, wipe: boolean): string | null {
-  const isForgetful = wipe || facts.cluster.preset?.storage === 'memory';
-  return isForgetful ? (protocolScreenOf(facts).unsafeWipeWarning?.(node, facts) ?? null) : null;
+  const reason = unsafeRestartReason(facts.cluster, node.node, wipe);
+  return reason === null ? null : `This is unsafe. ${asSentence(reason)}`;
 }
 
 /**

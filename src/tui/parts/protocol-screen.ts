@@ -23,8 +23,6 @@ export type ProtocolScreen = {
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
   /** The warning shown before the user wipes this node's disk. */
   wipeWarning(node: NodeView): string;
-  /** The warning shown in its place if a decision could be overwritten once the node forgets its data; else null. */
-  unsafeWipeWarning?(node: NodeView, facts: RunFacts): string | null;
 
   /** Preferred height of the statistics, which appear between the node table and the panes. */
   readonly statisticsRowsWanted: number;
@@ -39,6 +37,8 @@ export type ProtocolScreen = {
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
+  /** Parses the text after `next decree`. */
+  parseNextDecreeProposal?(text: string, facts: RunFacts): ParsedCommand;
   /** Texts that this cluster takes at that prompt, for the mouse. Each may be submitted any number of times. */
   suggestedInputs(facts: RunFacts): readonly string[];
   /** A second form of the input line, which Tab switches to: it proposes a value although the decision is made. */

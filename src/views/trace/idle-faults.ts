@@ -18,20 +18,30 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { PlannedAction, Preset } from '../../schema/preset.js';
-import type { DeliveryFaultRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { DeliveryFaultRecord, NoteRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { ruleMessageTypeOf } from '../words/json-words.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { didYouMean } from '../words/nearest.js';
 import { formatList } from '../words/words.js';
 import { createPresetClock } from './preset-clock.js';
 import { RunningTime } from './running-time.js';
+import { timedCommandOf } from '../../faults/grammar/timed-command.js';
+import { isPlainFault } from '../../schema/planned-requests.js';
 
 type FaultPlan = Pick<Preset, 'rules' | 'groups' | 'crashes' | 'events'>;
 
 export type IdleFault = {
   /** The command, and its time if it has one. */
   readonly fault: string;
-  readonly cause: 'not due' | 'no match' | 'spared' | 'no effect' | 'not triggered' | 'empty' | 'other links';
+  readonly cause:
+    | 'not due'
+    | 'no match'
+    | 'spared'
+    | 'no effect'
+    | 'not triggered'
+    | 'empty'
+    | 'other links'
+    | 'skipped';
   /** A sent type of message that resembles one that the fault names, as "; did you mean ...?". Or other advice, or empty. */
   readonly hint: string;
 };
@@ -67,6 +77,9 @@ export class IdleFaults {
   /** The actions on processes and disks that the trace has not shown so far. */
   #undoneParts: { readonly action: PlannedAction; readonly watch: Watch }[] = [];
   #emptyRules: readonly IdleFault[] = [];
+  /** The requests and open actions of which the log has not told so far, by their index in the preset. */
+  readonly #untoldEvents = new Map<number, IdleFault>();
+  readonly #skipped: IdleFault[] = [];
   #plannedRules: readonly FaultRule[] = [];
   #plannedGroups: readonly FaultSettings['groups'][] = [];
   #settings: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
@@ -98,6 +111,9 @@ export class IdleFaults {
       case 'process':
         this.#foldProcess(record);
         break;
+      case 'note':
+        this.#foldNote(record);
+        break;
       case 'pause':
       case 'hold':
         this.#runningTime.fold(record);
@@ -110,7 +126,8 @@ export class IdleFaults {
 
   list(): readonly IdleFault[] {
     const preset = this.#preset;
-    if (preset === null || this.#watches.length === 0) return this.#emptyRules;
+    const known = [...this.#emptyRules, ...this.#skipped, ...this.#untoldEvents.values()];
+    if (preset === null || this.#watches.length === 0) return known;
     const names = namedNodesIn(preset.configuration);
     const pace = this.options.pace ?? preset.pace;
     const clock = createPresetClock(this.#clockRecords, { ...preset, pace }, this.#runningTime);
@@ -122,13 +139,18 @@ export class IdleFaults {
       if (!showsMessages && (cause === 'no match' || cause === 'spared')) return [];
       return [{ fault: faultText(watch, names), cause, hint: cause === 'no match' ? this.#typeHint(watch) : '' }];
     });
-    return [...this.#emptyRules, ...idle];
+    return [...known, ...idle];
   }
 
   #watchPlan(preset: Preset): void {
     this.#preset = preset;
     const { rules, groups, crashes, events } = this.options.plan ?? preset;
     this.#emptyRules = [...emptyRulesIn(rules, preset), ...missedEndsIn({ rules, groups, events }, preset)];
+    for (const [index, { atMs, action }] of preset.events.entries()) {
+      if (isPlainFault(action)) continue;
+      const fault = `"${timedCommandOf(action, preset.configuration).command}" at ${atMs / 1000} s`;
+      this.#untoldEvents.set(index, { fault, cause: 'not due', hint: '' });
+    }
     const fromStart: readonly PlannedAction[] = [
       ...faultsFromRules(rules),
       { type: 'partition', groups },
@@ -136,7 +158,7 @@ export class IdleFaults {
     ];
     const timed = new Map<string, { readonly atMs: number; readonly actions: PlannedAction[] }>();
     for (const [index, { atMs, action }] of events.entries()) {
-      if (!beginsFault(action)) continue;
+      if (!isPlainFault(action) || !beginsFault(action)) continue;
       const isWhole = isNetworkChange(action) && action.type !== 'cut';
       getOrAdd(timed, isWhole ? String(index) : `${atMs} ${action.type}`, () => ({ atMs, actions: [] })).actions.push(
         action,
@@ -147,6 +169,14 @@ export class IdleFaults {
     this.#plannedRules = this.#watches.flatMap((watch) => watch.rules);
     this.#plannedGroups = this.#watches.map((watch) => watch.groups);
     this.#foldSettings(preset);
+  }
+
+  #foldNote({ plannedEvent = -1, skipped }: NoteRecord): void {
+    this.#untoldEvents.delete(plannedEvent);
+    const event = this.#preset?.events[plannedEvent];
+    if (skipped === undefined || event === undefined || isPlainFault(event.action)) return;
+    const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
+    this.#skipped.push({ fault, cause: 'skipped', hint: skipped.reason });
   }
 
   #foldSettings({ rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>): void {
@@ -253,6 +283,7 @@ function missedEndsIn(
   const names = namedNodesIn(configuration);
   let network: NetworkFaults = start;
   return events.flatMap(({ atMs, action }): readonly IdleFault[] => {
+    if (action.type === 'heal-all') network = { rules: [], groups: [] };
     if (!isNetworkChange(action)) return [];
     const before = network;
     network = faultsAfter(action, before);
@@ -336,6 +367,7 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   'no effect': 'the node was in that state already, or was down',
   'not triggered': 'the node never came to that step',
   'other links': 'no fault has exactly these links',
+  skipped: '',
   empty: 'it sets no loss, burst, delay, duplicate, reorder or hold',
 };
 
@@ -348,6 +380,8 @@ export function idleFaultWarnings(faults: readonly IdleFault[]): readonly string
   return [...byReason].map(([reason, all]) => {
     const more = all.length > faultsNamedMax ? [`${all.length - faultsNamedMax} more`] : [];
     const named = formatList([...all.slice(0, faultsNamedMax), ...more]);
+    if (faults.some(({ cause, hint }) => cause === 'skipped' && hint === reason))
+      return `${named} ${all.length === 1 ? 'was' : 'were'} skipped: ${reason}`;
     return `the ${all.length === 1 ? 'fault' : 'faults'} ${named} never acted: ${reason}`;
   });
 }

@@ -5,11 +5,10 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { ClientPlan, Preset } from '../../schema/preset.js';
-import { typedRequestId } from '../../schema/session.js';
+import { takesTypedRequest } from '../../schema/session.js';
 import type { ActivityCountsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { update } from '../../collections/update.js';
 import { forkInto } from './fork.js';
-import { hasEffect } from './step.js';
 
 /**
  * The first disagreement between learners. A learner printed `expectedValue` as its n-th line. Later, `node` printed
@@ -164,8 +163,7 @@ export class LearnedValuesFold implements LearnedValuesView {
   #step(record: StepRecord): void {
     const { node, input, effects } = record;
     if (input.type === 'boot') this.#boot(node);
-    if (input.type === 'propose' && input.requestId === typedRequestId && !hasEffect(record, 'ignored'))
-      this.#noteTyped(node, input.value);
+    if (input.type === 'propose' && takesTypedRequest(record)) this.#noteTyped(node, input.value);
     for (const effect of effects) {
       if (effect.type === 'invoke') this.#submit(node, effect.operation);
       else if (effect.type === 'respond') this.#acknowledge(node);

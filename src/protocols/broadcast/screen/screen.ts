@@ -28,7 +28,7 @@ import {
 } from '../../../tui/parts/protocol-screen.js';
 import { lastDecidedColumn } from '../../slots/screen/decided-data.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { tolerableAcceptorFailures, couldStartSecondBroadcast } from '../view/split-brain.js';
+import { tolerableAcceptorFailures } from '../view/split-brain.js';
 import { broadcastCells } from '../view/cells.js';
 import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
 import { courseCheckRows, courseCheckRowsWanted } from '../../../tui/parts/output-checks-pane.js';
@@ -69,11 +69,6 @@ export const broadcastScreen: ProtocolScreen = {
   stateText: slotStateText,
   nodeRows,
   wipeWarning: (node) => (node.roles.includes('acceptor') ? lostVoteWarning : plainScreen.wipeWarning(node)),
-  unsafeWipeWarning: ({ node, roles }, { cluster }) =>
-    roles.includes('acceptor') && couldStartSecondBroadcast(cluster, node)
-      ? 'This is unsafe. Together with any other acceptors that have no data, this node could form a quorum and ' +
-        'overwrite a decision.'
-      : null,
   statisticsRowsWanted: courseCheckRowsWanted,
   statisticsRows: courseCheckRows,
   routineMessagesText: 'heartbeats',

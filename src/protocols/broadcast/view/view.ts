@@ -14,6 +14,7 @@ import { plainDiagramWords } from '../../../views/diagram/diagram-words.js';
 import { problemOfOperation } from '../../slots/view/typed-command.js';
 import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
+import { couldStartSecondBroadcast } from './split-brain.js';
 
 export const broadcastView: ProtocolView = {
   news: slotNews({ noun: 'value', hasResults: false }),
@@ -28,6 +29,10 @@ export const broadcastView: ProtocolView = {
     toInput: bytesOfText,
     workloadProblem: 'the load generator is available only for a replicated log; press p to submit one value',
   },
+  unsafeWipeReason: (cluster, node) =>
+    cluster.nodes.get(node)?.roles.includes('acceptor') === true && couldStartSecondBroadcast(cluster, node)
+      ? 'together with any other acceptors that have no data, this node could form a quorum and overwrite a decision'
+      : null,
   silence: slotSilence(broadcastTimerWaits.lead.maxMs),
   diagramWords: {
     ...plainDiagramWords,

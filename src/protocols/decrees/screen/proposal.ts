@@ -6,6 +6,7 @@ import { quotedUnlessNumber } from '../../../views/words/words.js';
 import { nodeLabelIn, nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { type ParsedCommand, parsedCommands, type ScreenCommand, type State } from '../../../tui/state/state.js';
 import { expectedDecree } from '../../../tui/state/pending-requests.js';
+import { readProposal } from '../view/read-proposal.js';
 
 /** The value that a quorum has accepted in the current decree, whether or not a node knows that. */
 const settledValue = ({ cluster, chosenProposal }: RunFacts): string | null =>
@@ -48,23 +49,16 @@ export const parseProposalInput = (text: string, state: State, facts: RunFacts):
 export const parseCurrentDecreeProposal = (text: string, state: State, facts: RunFacts): ParsedCommand =>
   parseProposal(text, facts, proposeInCurrentDecree(state));
 
+export const parseNextDecreeProposal = (text: string, facts: RunFacts): ParsedCommand =>
+  parseProposal(text, facts, proposeInNextDecree);
+
 type Propose = (facts: RunFacts, value: string, proposer: NodeId | null) => ScreenCommand;
 
-/** Parses a proposal: "99" or "99 p1", a value and optionally its proposer. */
 function parseProposal(text: string, facts: RunFacts, propose: Propose): ParsedCommand {
-  const trimmed = text.trim();
-  const proposers = proposersOf(facts);
-  if (trimmed === '') return requestRejected('Type a value, such as 99. To send it to proposer p1, type "99 p1".');
-  if (proposers.some((node) => node.label === trimmed))
-    return requestRejected(`The value is missing. Type the value first, then the proposer, as in "99 ${trimmed}".`);
-  const match = /^(.+)\s+p(\d+)$/.exec(trimmed);
-  if (match === null) return parsedCommands(propose(facts, trimmed, null));
-  const proposer = proposers.find((node) => String(node.node) === match[2]);
-  if (proposer === undefined)
-    return requestRejected(
-      `p${match[2]} is not a proposer. The proposers are ${proposers.map((node) => node.label).join(', ')}.`,
-    );
-  return parsedCommands(propose(facts, match[1] ?? '', proposer.node));
+  const { preset } = facts.cluster;
+  if (preset === null) return requestRejected('No node is known yet: the run is still starting.');
+  const read = readProposal(text, preset.configuration);
+  return read.ok ? parsedCommands(propose(facts, read.value, read.proposer)) : read;
 }
 
 const proposedText = (facts: RunFacts, value: string, proposer: NodeId | null): string =>

@@ -24,6 +24,7 @@ import {
 import { lostVoteWarning, type NodePageRows, type ProtocolScreen } from '../../../tui/parts/protocol-screen.js';
 import {
   parseCurrentDecreeProposal,
+  parseNextDecreeProposal,
   parseProposalInput,
   proposalHint,
   proposalPrompt,
@@ -76,6 +77,7 @@ export const decreesScreen: ProtocolScreen = {
   inputHint: proposalHint,
   parseProposalInput,
   parseProposeCommand: parseCurrentDecreeProposal,
+  parseNextDecreeProposal,
   lateProposal: { isPossible: isDecreeSettled, prompt: lateProposalPrompt, hint: lateProposalHint },
   unavailableReasons: { ...plainScreen.unavailableReasons, whyNoNextDecree: null, whyNoCertificate: null },
   faultExample,

@@ -12,6 +12,7 @@ import { decreeSilence } from './timers.js';
 import { explainEachOf, explainLastOf } from './explain/explain.js';
 import { valueWords } from '../../../views/words/words.js';
 import { createDecreeSituationReader } from './situations.js';
+import { readProposal } from './read-proposal.js';
 
 export const decreesView: ProtocolView = {
   ...plainView,
@@ -21,6 +22,7 @@ export const decreesView: ProtocolView = {
   nodeTable: decreeNodeTable,
   outcome: decreeOutcome,
   typedOutcome: (run) => run.cluster.typedValue && valueOutcome(run.cluster.typedValue, run),
+  clientRequests: { ...plainView.clientRequests, read: readProposal },
   silence: decreeSilence,
   diagramWords: { valueText: (value) => value, leadershipPhrase: 'wins the election', chosenText: chosenDecreeText },
   explanations: { ofLastRecord: explainLastOf, lines: explainEachOf },

@@ -17,8 +17,10 @@ import { formatQuantity, formatList } from '../../../views/words/words.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { MessageKey } from '../../../paxos/node-runner.js';
 import { unmetExpectation } from '../../../checker/verdict/time-limit.js';
+import { takesTypedRequest } from '../../../schema/session.js';
 
-type OperationCounts = { invoked: number; answered: number; incarnation: number };
+/** `typed` requests come on top of the client's plan. A load that is started or stopped replaces that plan. */
+type OperationCounts = { invoked: number; answered: number; typed: number; hasPlan: boolean; incarnation: number };
 
 export class LogAnswerTracker {
   readonly #clients = new Map<NodeId, OperationCounts>();
@@ -71,9 +73,11 @@ export class LogAnswerTracker {
     );
   }
 
-  #step({ node, incarnation, effects, cause }: StepRecord): void {
+  #step({ node, incarnation, input, effects, cause }: StepRecord): void {
     // A restarted client does not wait for the answers of its earlier session, even if it asks nothing new.
     if (this.#clients.has(node)) this.#countsOf(node, incarnation);
+    if (input.type === 'load') this.#countsOf(node, incarnation).hasPlan = false;
+    else if (takesTypedRequest({ input, effects })) this.#countsOf(node, incarnation).typed++;
     for (const effect of effects) {
       if (effect.type === 'invoke') this.#countsOf(node, incarnation).invoked++;
       else if (effect.type === 'respond') {
@@ -91,18 +95,20 @@ export class LogAnswerTracker {
     }
   }
 
-  #counts({ node, incarnation, invoked, answered }: ActivityCountsRecord): void {
-    if (invoked === 0 && !this.#clients.has(node)) return;
+  #counts({ node, incarnation, invoked, answered, typed = 0, workload }: ActivityCountsRecord): void {
+    if (invoked + typed === 0 && workload === undefined && !this.#clients.has(node)) return;
     const client = this.#countsOf(node, incarnation);
     client.invoked = invoked;
     client.answered = answered;
+    client.typed = typed;
+    client.hasPlan = workload === undefined;
   }
 
   /** Returns the counters of a client. A restarted client has a new session, and begins its workload again. */
   #countsOf(node: NodeId, incarnation: number): OperationCounts {
     let client = this.#clients.get(node);
     if (client === undefined || client.incarnation !== incarnation) {
-      client = { invoked: 0, answered: 0, incarnation };
+      client = { invoked: 0, answered: 0, typed: 0, hasPlan: true, incarnation };
       this.#clients.set(node, client);
     }
     return client;
@@ -116,8 +122,8 @@ export class LogAnswerTracker {
     return preset.clients.flatMap((plan) => {
       const { node } = plan;
       if (!isLive(view, node)) return [];
-      const { invoked = 0, answered = 0 } = this.#clients.get(node) ?? {};
-      const asked = Math.max(invoked, plannedRequestCount(plan));
+      const { invoked = 0, answered = 0, typed = 0, hasPlan = true } = this.#clients.get(node) ?? {};
+      const asked = Math.max(invoked, typed + (hasPlan ? plannedRequestCount(plan) : 0));
       return asked > answered ? [{ node, answered, asked }] : [];
     });
   }

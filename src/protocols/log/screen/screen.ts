@@ -9,7 +9,7 @@ import {
   type LogClusterView,
   currentConfiguration,
 } from '../../../views/trace/node-view.js';
-import { plainMembershipProblem, plainResult, failureReason } from '../../../views/words/recorded-words.js';
+import { plainResult } from '../../../views/words/recorded-words.js';
 import { formatCount } from '../../../views/words/words.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
 import { looks } from '../../../tui/terminal/look.js';
@@ -41,23 +41,18 @@ import { pageRow, type PageRow, type State, type ParsedCommand, parsedCommands }
 import { trafficRows, trafficRowsWanted } from '../../../tui/parts/throughput-pane.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import type { NodeId } from '../../../paxos/ballot.js';
-import { operationLengthMax, commandsOf } from '../../../paxos/encoding/command.js';
+import { commandsOf } from '../../../paxos/encoding/command.js';
 import { replicasOf } from '../../../paxos/settings/log-settings.js';
-import { startApp } from '../core/state-machine.js';
-import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../core/membership/membership.js';
-import { requestRejected } from '../../../schema/session.js';
-import { usageByApp, namesInOperation, completeOperation, parseChatLine } from '../view/app-usage.js';
-import { oddQuoteReason, oddSpaceReason } from '../../../views/words/printable.js';
-import { didYouMean } from '../../../views/words/nearest.js';
+import { appVerbs, operationUsage, namesInOperation, completeOperation, parseChatLine } from '../view/app-usage.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js';
 import { storeRows } from './store-rows.js';
 import { slotStateText } from '../../slots/screen/state-text.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
-import { results } from '../../../paxos/recorded/results.js';
 import { isCatchingUp, isCutOff } from '../../slots/view/standing.js';
 import { requestCountsText } from '../../../views/requests/shown-figures.js';
+import { readOperation } from '../view/read-operation.js';
 
 const role = textColumn('role', logRoleText, leaderLook);
 const state = stateColumn(slotStateText);
@@ -221,22 +216,9 @@ function clientRows({ node, client }: NodeView, { cluster }: RunFacts): readonly
 // The functions below parse the operations that the user types, so that errors show before anything is sent.
 // Each app has its own syntax.
 
-const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
-
-const operationUsage = (app: AppName): readonly string[] => [
-  ...usageByApp[app].map(({ syntax }) => syntax),
-  membersCommandUsage,
-];
-
-const appVerbs = (app: AppName): readonly string[] => operationUsage(app).map((form) => form.split(' ')[0] ?? '');
-
 function extraCommandVerbs(facts: RunFacts): readonly string[] {
   return appVerbs(logViewOf(facts).settings.app);
 }
-
-/** Operations with these results fail in every state of the app. */
-const invalidArgumentKinds = ['invalid-amount', 'value-too-long', 'account-name-too-long', 'empty-message'] as const;
-const usageKinds = ['malformed-operation', 'kv-usage', 'register-usage', 'bank-usage', 'other-usage'] as const;
 
 /** Parses the text typed after the `p` key. In the chat app, ordinary text becomes a chat message. */
 function parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand {
@@ -247,59 +229,8 @@ function parseProposalInput(text: string, state: State, facts: RunFacts): Parsed
 
 function parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand {
   const log = logViewOf(facts);
-  const operation = withNodeNumbers(text.trim());
-  const { app } = log.settings;
-  if (operation === '') {
-    const forms = usageByApp[app].map(({ syntax }) => syntax).join('; ');
-    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members add r3".`);
-  }
-  if (operation.length > operationLengthMax) {
-    return requestRejected(
-      `This operation is too long: it has ${operation.length} characters, and the limit is ${operationLengthMax}.`,
-    );
-  }
-  const problem = isMembersOperation(operation)
-    ? membershipChangeProblem(operation, log)
-    : operationProblem(operation, app);
-  if (problem !== null) return requestRejected(problem);
-  return parsedCommands(submitOperation(facts, operation, selectedRunningClient(state, facts)));
-}
-
-function operationProblem(operation: string, app: AppName): string | null {
-  // A user's state machine knows no usage, and a command that never returns would end the dashboard.
-  if (app === 'custom') return null;
-  const result = startApp(app, null).execute(operation);
-  const kind = results.read(result)?.kind;
-  if (invalidArgumentKinds.some((each) => each === kind)) return `${capitalized(failureReason(result) ?? result)}.`;
-  if (!usageKinds.some((each) => each === kind)) return null;
-  const cause = oddSpaceReason(operation) ?? oddQuoteReason(operation);
-  if (cause !== null) return `${capitalized(cause)}.`;
-  const [verb = ''] = operation.split(/\s+/);
-  const verbs = appVerbs(app);
-  const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
-  if (form !== undefined)
-    return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
-  const advice = didYouMean(verb, verbs) || `. Valid operations: ${operationUsage(app).join('; ')}.`;
-  return `"${verb}" is not an operation of this application (${app})${advice}`;
-}
-
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-function membershipChangeProblem(operation: string, log: LogClusterView): string | null {
-  const parsed = parseMembershipChange(operation);
-  if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
-  const { add, remove } = parsed.change;
-  const replicaNames = (nodes: readonly number[]): string => nodes.map((node) => `r${node}`).join(', ');
-  const stranger = add.find(({ node }) => !replicasOf(log.settings).includes(node));
-  if (stranger !== undefined) {
-    const known = replicaNames(replicasOf(log.settings));
-    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}.`;
-  }
-  const members = newestMembers(log);
-  const gone = remove.find((node) => !members.includes(node));
-  return gone === undefined
-    ? null
-    : `Node ${gone} cannot be removed, because it is not a member. The members are ${replicaNames(members)}.`;
+  const read = readOperation(text, log.settings, newestMembers(log));
+  return read.ok ? parsedCommands(submitOperation(facts, read.value, selectedRunningClient(state, facts))) : read;
 }
 
 /** Members of the newest known configuration, even if it is not active yet. */

@@ -36,6 +36,16 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   custom: [],
 };
 
+export const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
+
+export const operationUsage = (app: AppName): readonly string[] => [
+  ...usageByApp[app].map(({ syntax }) => syntax),
+  membersCommandUsage,
+];
+
+export const appVerbs = (app: AppName): readonly string[] =>
+  operationUsage(app).map((form) => form.split(' ')[0] ?? '');
+
 /** Whether the operation is a chat client's poll for new messages. The client sends such polls by itself. */
 export const isChatPoll = (operation: string): boolean => /^messages(?: after \d{1,9})?$/.test(operation);
 

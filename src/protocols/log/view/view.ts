@@ -18,6 +18,8 @@ import { replicaSentences } from './replica-sentences.js';
 import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
 import { slotSilence } from '../../slots/view/timers.js';
 import { createLogSituationReader } from './situations.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
+import { readOperation } from './read-operation.js';
 
 export const replicatedLogView: ProtocolView = {
   news: slotNews({ noun: 'command', hasResults: true }),
@@ -27,7 +29,12 @@ export const replicatedLogView: ProtocolView = {
   outcome: logOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
   awaited: slotAwaited,
-  clientRequests: { findProblem: problemOfOperation, toInput: (typed) => typed, workloadProblem: null },
+  clientRequests: {
+    read: (text, layout) => readOperation(text, logSettingsOf(layout)),
+    findProblem: problemOfOperation,
+    toInput: (typed) => typed,
+    workloadProblem: null,
+  },
   silence: slotSilence(logTimerWaits.heartbeat.maxMs),
   diagramWords: { ...plainDiagramWords, messageAction: slotMessageAction },
   markOf: slotMark,

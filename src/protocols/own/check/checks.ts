@@ -43,7 +43,8 @@ function createAnswerTracker(): AnswerTracker {
       const state = outcome.state();
       const hasTime = url !== null && endReason === null && elapsedMs < withinMs;
       const isStarting = [...nodes.values()].some(({ processState }) => processState === 'starting');
-      if (hasTime && (isStarting || !outcome.isWorkDone)) return { ...state, state: 'open' };
+      if (hasTime && (isStarting || !outcome.isWorkDone || outcome.awaitsPlannedAnswer))
+        return { ...state, state: 'open' };
       if (state.state !== 'failed') return state;
       return { ...state, why: hindranceText(judge.hindrances(), configuration) };
     },

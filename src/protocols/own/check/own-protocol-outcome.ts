@@ -19,9 +19,14 @@ export class OwnProtocolOutcome {
   #ineffectiveCount = 0;
   #isGoalReached = false;
   #isCutOff = false;
+  /** The requests that the run's timed entries add to those of the file. */
+  #plannedCount = 0;
+  #plannedAnswerCount = 0;
 
   fold(record: TraceRecord): void {
     if (record.kind === 'run') this.#nodeCount = record.preset.configuration.guests?.nodes.length ?? 0;
+    if (record.kind === 'run')
+      this.#plannedCount = record.preset.events.filter(({ action }) => action.type === 'propose').length;
     if (record.kind === 'finding') {
       const { finding } = record;
       if (finding.type === 'checks') this.#checks = finding;
@@ -38,6 +43,7 @@ export class OwnProtocolOutcome {
       if (effect.type !== 'respond') continue;
       this.#hasAnswer = true;
       if (effect.sequence < this.#checks.requests) this.#answeredIds.add(effect.sequence);
+      else if (this.awaitsPlannedAnswer) this.#plannedAnswerCount++;
     }
   }
 
@@ -52,6 +58,8 @@ export class OwnProtocolOutcome {
     fork.#ineffectiveCount = this.#ineffectiveCount;
     fork.#isGoalReached = this.#isGoalReached;
     fork.#isCutOff = this.#isCutOff;
+    fork.#plannedCount = this.#plannedCount;
+    fork.#plannedAnswerCount = this.#plannedAnswerCount;
     return fork;
   }
 
@@ -73,6 +81,10 @@ export class OwnProtocolOutcome {
 
   get hasOpenRequest(): boolean {
     return this.#answeredIds.size < this.#checks.requests;
+  }
+
+  get awaitsPlannedAnswer(): boolean {
+    return this.#plannedAnswerCount < this.#plannedCount;
   }
 
   get hasDecision(): boolean {
@@ -107,15 +119,17 @@ export class OwnProtocolOutcome {
 
   /** The outcome stays open if the run was cut off too early, or if it has nothing to show. */
   state(): ExpectationState {
-    const { hasGoal, requests } = this.#checks;
+    const { hasGoal } = this.#checks;
+    const requests = this.#checks.requests + this.#plannedCount;
+    const answered = this.#answeredIds.size + this.#plannedAnswerCount;
     const decided = `${this.#decidedNodes.size} of ${this.#nodeCount} nodes decided`;
     const parts = [
       ...(hasGoal ? [`the goal was ${this.#isGoalReached ? '' : 'not '}reached`] : []),
-      ...(requests > 0 ? [`${this.#answeredIds.size} of ${formatQuantity(requests, 'request')} answered`] : []),
+      ...(requests > 0 ? [`${answered} of ${formatQuantity(requests, 'request')} answered`] : []),
       ...(this.hasDecision ? [decided] : []),
     ];
     const text = parts.join(', ') || 'no node decided anything';
-    if (this.isWorkDone) return { state: 'held', text };
+    if (this.isWorkDone && !this.awaitsPlannedAnswer) return { state: 'held', text };
     if (this.#isCutOff) return { state: 'open', text };
     if (parts.length > 0) return { state: 'failed', text };
     // A protocol need not decide, if its invariants say what it is for.

@@ -6,7 +6,7 @@ import type { SimulatedNodes, WorldOptions } from '../../../sim/world/nodes.js';
 import { createWorld, loopbackPace } from '../../../sim/world/world.js';
 import { lastFaultMsOf, type ProtocolFaults } from './protocol-faults.js';
 import type { NetworkFaults } from '../../../faults/grammar/fault.js';
-import { faultsAfter, isNetworkChange } from '../../../faults/grammar/network-change.js';
+import { faultsAfter, networkChangeOf } from '../../../faults/grammar/network-change.js';
 
 export type Stage = {
   readonly nodes: SimulatedNodes;
@@ -38,7 +38,7 @@ export function createTimedStage(options: StageOptions, faults: ProtocolFaults):
   const lastFaultMs = lastFaultMsOf(faults);
   // A timed fault may have changed a random rule, so what remains is worked out without these.
   const withoutRandomRules = (): void => {
-    const changes = faults.events.map(({ action }) => action).filter(isNetworkChange);
+    const changes = faults.events.flatMap(({ action }) => networkChangeOf(action) ?? []);
     const given: NetworkFaults = faults.lasting ?? { rules: [], groups: [] };
     world.setRules(changes.reduce((network, change) => faultsAfter(change, network), given).rules);
   };

@@ -1,0 +1,73 @@
+/** Reads an operation that is typed at the prompt or planned in a preset, and refuses one that cannot succeed. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import { operationLengthMax } from '../../../paxos/encoding/command.js';
+import { results } from '../../../paxos/recorded/results.js';
+import type { AppName } from '../../../paxos/settings/app.js';
+import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
+import { requestRejected } from '../../../schema/session.js';
+import type { ReadProposal } from '../../../views/protocol-view.js';
+import { didYouMean } from '../../../views/words/nearest.js';
+import { oddQuoteReason, oddSpaceReason } from '../../../views/words/printable.js';
+import { failureReason, plainMembershipProblem } from '../../../views/words/recorded-words.js';
+import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../core/membership/membership.js';
+import { startApp } from '../core/state-machine.js';
+import { appVerbs, operationUsage, usageByApp } from './app-usage.js';
+
+/** Before a run, any replica may be among the `members` of the moment that the operation is for. */
+export function readOperation(text: string, settings: LogSettings, members = replicasOf(settings)): ReadProposal {
+  const operation = withNodeNumbers(text.trim());
+  const { app } = settings;
+  if (operation === '') {
+    const forms = usageByApp[app].map(({ syntax }) => syntax).join('; ');
+    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members add r3".`);
+  }
+  if (operation.length > operationLengthMax) {
+    return requestRejected(
+      `This operation is too long: it has ${operation.length} characters, and the limit is ${operationLengthMax}.`,
+    );
+  }
+  const problem = isMembersOperation(operation)
+    ? membershipChangeProblem(operation, settings, members)
+    : operationProblem(operation, app);
+  return problem === null ? { ok: true, value: operation, proposer: null } : requestRejected(problem);
+}
+
+/** Operations with these results fail in every state of the app. */
+const invalidArgumentKinds = ['invalid-amount', 'value-too-long', 'account-name-too-long', 'empty-message'] as const;
+const usageKinds = ['malformed-operation', 'kv-usage', 'register-usage', 'bank-usage', 'other-usage'] as const;
+
+function operationProblem(operation: string, app: AppName): string | null {
+  // A user's state machine knows no usage, and a command that never returns would end the dashboard.
+  if (app === 'custom') return null;
+  const result = startApp(app, null).execute(operation);
+  const kind = results.read(result)?.kind;
+  if (invalidArgumentKinds.some((each) => each === kind)) return `${capitalized(failureReason(result) ?? result)}.`;
+  if (!usageKinds.some((each) => each === kind)) return null;
+  const cause = oddSpaceReason(operation) ?? oddQuoteReason(operation);
+  if (cause !== null) return `${capitalized(cause)}.`;
+  const [verb = ''] = operation.split(/\s+/);
+  const verbs = appVerbs(app);
+  const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
+  if (form !== undefined)
+    return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
+  const advice = didYouMean(verb, verbs) || `. Valid operations: ${operationUsage(app).join('; ')}.`;
+  return `"${verb}" is not an operation of this application (${app})${advice}`;
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+function membershipChangeProblem(operation: string, settings: LogSettings, members: readonly NodeId[]): string | null {
+  const parsed = parseMembershipChange(operation);
+  if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
+  const { add, remove } = parsed.change;
+  const replicaNames = (nodes: readonly number[]): string => nodes.map((node) => `r${node}`).join(', ');
+  const stranger = add.find(({ node }) => !replicasOf(settings).includes(node));
+  if (stranger !== undefined) {
+    const known = replicaNames(replicasOf(settings));
+    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}.`;
+  }
+  const gone = remove.find((node) => !members.includes(node));
+  return gone === undefined
+    ? null
+    : `Node ${gone} cannot be removed, because it is not a member. The members are ${replicaNames(members)}.`;
+}
