@@ -21,6 +21,9 @@ const lessonPresets = [
 /** The smallest preset in which a quorum is less than all acceptors. */
 const firstPreset = 'run3';
 
+/** These play themselves. */
+const demoPresets = ['adopt', 'failover'];
+
 const tutorialScenarios = [
   {
     scenario: 'case-1',
@@ -78,7 +81,7 @@ export function builtInEntries(
     };
   };
   const named = (names: readonly string[]) => names.flatMap((name) => presets.filter((preset) => preset.name === name));
-  const main = named(mainPresets.map(({ name }) => name));
+  const main = named([...mainPresets.map(({ name }) => name), ...demoPresets]);
   return [
     ...main.map((preset) => entryOf(preset, 'Run', '')),
     ...presets

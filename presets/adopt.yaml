@@ -1,0 +1,16 @@
+# yaml-language-server: $schema=../schemas/preset.schema.json
+title: "Demo: a proposer must adopt tea"
+teaches: Only a3 votes for tea before its proposer dies. The next proposer hears of that vote, so it must propose tea.
+lesson: 7
+nodes: { proposers: 3, acceptors: 3, learners: 1 }
+clients: [{ value: null }, { value: null }]
+faults:
+  # Only a3 will get to vote for tea, and tea's client cannot take it to another proposer.
+  - { at: 0s, do: loss 100% p0 -> a4 a5 of accept }
+  - { at: 0s, do: cut c7 -> p1 p2 }
+  - { at: 300ms, do: propose tea p0, client: c7 }
+  # Without a5, every quorum includes a3.
+  - { at: 900ms, do: kill p0 a5 }
+  - { at: 1100ms, do: propose milk p1, client: c8 }
+headless: normal
+expect: { outcome: decided, within: 10s }
