@@ -46,7 +46,7 @@ import { asSentence } from '../../faults/grammar/fault-command.js';
 import { lineOf, splitAtCursor } from '../state/edited-line.js';
 import { editKeys, withLine } from './edit-keys.js';
 import { reachesDashboard } from './browser-keys.js';
-import { parseLeaderCommand } from './node-groups.js';
+import { leaderCompletions, parseLeaderCommand } from './node-groups.js';
 
 const leavingHint = reachesDashboard('ctrl-c') ? 'Ctrl-C quits.' : 'Esc cancels.';
 
@@ -356,7 +356,8 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
   const known = openCommandCompletions(words, state) ?? faultWordCompletions(words, facts);
   if (known !== null) return known;
   const forms = commandUsage.filter((form) => form.split(' ')[0] === verb);
-  if (forms.some((form) => /\b(?:NODE|FROM|TO)\b/.test(form))) return nodesOf(facts).map(({ label }) => label);
+  if (forms.some((form) => /\b(?:NODE|FROM|TO)\b/.test(form)))
+    return [...nodesOf(facts).map(({ label }) => label), ...leaderCompletions(verb, facts)];
   // Offer the keywords from the command's usage text. For example, offer "scenario" after "save".
   return words.length > 1 ? [] : forms.flatMap((form) => form.split(' ')[1]?.match(/\b[a-z]+\b/g) ?? []);
 }

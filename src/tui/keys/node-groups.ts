@@ -82,3 +82,9 @@ export function parseLeaderCommand(
     ? parse(withLeader(text, leader.label))
     : requestRejected(`Nothing was done, since ${noLeaderReason}. Wait for the election, or name a node.`);
 }
+
+export function leaderCompletions(verb: string, { cluster: { preset } }: RunFacts): readonly string[] {
+  const command = `${verb} leader`;
+  const isNamed = preset !== null && namesLeader(command, preset.configuration);
+  return isNamed && problemOfLeader(command, preset) === null ? ['leader'] : [];
+}
