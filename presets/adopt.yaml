@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: "Demo: a proposer must adopt tea"
 teaches: Only a3 votes for tea before its proposer dies. The next proposer hears of that vote, so it must propose tea.
-lesson: 7
+lesson: 40
 nodes: { proposers: 3, acceptors: 3, learners: 1 }
 clients: [{ value: null }, { value: null }]
 faults:

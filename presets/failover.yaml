@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
 title: "Demo: the leader is killed twice"
 teaches: A client appends the letters a to l while two leaders die. The last read has each letter once, in order.
-lesson: 29
+lesson: 41
 f: 2
 clients:
   - pause: 500ms

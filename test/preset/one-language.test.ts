@@ -131,7 +131,7 @@ test('released keys keep their meaning: "heal" and "mend" leave the loss on a li
 });
 
 test.each([
-  ['los 20%', '"los" is not a fault; did you mean loss?'],
+  ['los 20%', '"los" is not a fault or a request; did you mean loss?'],
   ['undo', '"undo" is not a fault'],
   ['kill n7', 'there is no node n7. Valid names: p0 to p1'],
   ['kill replicas', 'this run has no replicas'],

@@ -303,7 +303,7 @@ describe('a name that is neither preset nor file', () => {
     ['nonsense', 'there is no preset named "nonsense"; run "paxos-tui presets" for a list'],
     ['./mine.yaml', './mine.yaml: there is no such file'],
     ['mine.yaml', 'mine.yaml: there is no such file'],
-    ['presets', 'presets: this is a folder. To start the cluster in it, run: paxos-tui presets/bank.yaml'],
+    ['presets', 'presets: this is a folder. To start the cluster in it, run: paxos-tui presets/adopt.yaml'],
     ['/dev/null', '/dev/null: is not a file'],
     ['../no-presets-here', '../no-presets-here: there is no such file'],
   ])('%s', async (name, reason) => {

@@ -73,10 +73,10 @@ describe('the screen', () => {
     }
   });
 
-  test('opens on the five main presets, and every other preset is in one folder', () => {
+  test('opens on the five main presets and the demos, and every other preset is in one folder', () => {
     const rows = homeRows(home);
     const names = rows.flatMap((row) => (row.type === 'entry' ? row.entry.name : []));
-    expect(names).toEqual(['run', 'run2', 'run3', 'multicast', 'replicas']);
+    expect(names).toEqual(['run', 'run2', 'run3', 'multicast', 'replicas', 'adopt', 'failover']);
     expect(chosenName(home)).toBe('run3');
     const others = rows.flatMap((row) => (row.type === 'folder' ? row.entries.map(({ name }) => name) : []));
     expect([...names, ...others.filter(Boolean)].sort()).toEqual(presets.map(({ name }) => name).sort());
