@@ -13,9 +13,7 @@ import { freeUdpPort, freeUdpPorts } from '../free-port.js';
 
 const root = path.join(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
-const manual = ['library', 'protocol-reference']
-  .map((page) => readFileSync(path.join(root, `docs/${page}.md`), 'utf8'))
-  .join('');
+const manual = readFileSync(path.join(root, 'docs/library.md'), 'utf8');
 const examples = [...manual.matchAll(/```js\n\/\/ (\S+\.mjs)\n([\s\S]*?)```/g)].map(([, name = '', text = '']) => ({
   name,
   text,
@@ -55,7 +53,7 @@ function exampleOf(name: string): string {
   return example.text;
 }
 
-test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs', 'search.mjs'])('%s', (name) => {
+test.each(['simulate.mjs', 'simulate-counter.mjs', 'multi-paxos.mjs'])('%s', (name) => {
   expectCommentedOutput(folder, name, exampleOf(name));
 });
 

@@ -97,10 +97,7 @@ function glossaryTable(): string {
   return table(
     'term',
     'meaning',
-    terms.map(({ word, text, screenLocation }) => [
-      `**${word}**`,
-      screenLocation === undefined ? text : `${text} *${screenLocation}.*`,
-    ]),
+    terms.map(({ word, text }) => [`**${word}**`, text]),
   );
 }
 

@@ -22,7 +22,7 @@ const listedValuesMax = 5;
 /** A key that means the same for all kinds of preset is listed once, and one that two kinds share under the first. */
 export function presetKeyTables(): string {
   if (published.anyOf.length !== kinds.length) throw new Error('a kind of preset has no heading');
-  const ofKinds = published.anyOf.map((kind) => [...new Set(rowsOf(kind, ''))]);
+  const ofKinds = published.anyOf.map((kind) => withoutRepeats([...new Set(rowsOf(kind, ''))]));
   const common = (ofKinds[0] ?? []).filter((row) => ofKinds.every((rows) => rows.includes(row)));
   const table = (heading: string | undefined, rows: readonly string[]): string =>
     [`## ${heading}\n`, '| key | meaning |', '| --- | --- |', ...rows].join('\n');
@@ -46,9 +46,39 @@ function withCommandsJoined(rows: readonly string[]): readonly string[] {
   const commands = rows.filter((row) => /^`faults\[\]\.(?!(?:at|do|start|wipe|node)`)/.test(keyOf(row)));
   const meaning =
     'The [command](faults.md#in-a-preset) of this name, as a shorthand for "do". The value holds its arguments.';
-  return rows.flatMap((row) =>
-    row === commands[0] ? joinedRow(commands, meaning) : commands.includes(row) ? [] : row,
+  return withJoined(rows, commands, meaning);
+}
+
+/** An editor shows one key at a time, so the schema repeats itself, and other pages. Here such keys share a row. */
+const sharedMeanings: readonly (readonly [RegExp, string])[] = [
+  [
+    /^`rules\[\]\.burst/,
+    'The three probabilities of [the fault `burst`](faults.md#messages). The last is 1 by default.',
+  ],
+  [/^`log\.quorums\./, 'The same sizes, one by one. Their sum must be more than the number of replicas.'],
+  [/^`trace`/, 'How much of the run is recorded: [the trace level](checker.md#trace-levels). Default: steps.'],
+  [
+    /^`transport\.groups\./,
+    'Multicast address and port on which the nodes of this role listen, such as "239.0.0.1 5000".',
+  ],
+];
+
+const withoutRepeats = (all: readonly string[]): readonly string[] =>
+  sharedMeanings.reduce(
+    (rows, [keys, meaning]) =>
+      withJoined(
+        rows,
+        rows.filter((row) => keys.test(keyOf(row))),
+        meaning,
+      ),
+    all,
   );
+
+function withJoined(rows: readonly string[], alike: readonly string[], meaning: string): readonly string[] {
+  return rows.flatMap((row) => {
+    if (row === alike[0]) return joinedRow(alike, meaning);
+    return alike.includes(row) ? [] : row;
+  });
 }
 
 /** Returns the schema, what it refers to, and all its alternatives. */
@@ -78,7 +108,8 @@ function meaningOf(schema: Schema): string {
   const forms = formsOf(schema);
   const description = forms.find((form) => form.description !== undefined)?.description ?? '';
   const values = forms.flatMap((form) => form.enum ?? []);
-  const isListed = values.length > 1 && values.length <= listedValuesMax;
+  const areExplained = values.every((value) => description.includes(`"${value}"`));
+  const isListed = !areExplained && values.length > 1 && values.length <= listedValuesMax;
   const fallback = typeof schema.default === 'object' ? undefined : schema.default;
   return [
     description.replaceAll(repeatedWords, '').replaceAll('|', '\\|').replaceAll('$', '\\$'),
