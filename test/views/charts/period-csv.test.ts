@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writeRecording } from '../../../src/cli/output/record-file.js';
-import { createCutOffRecord } from '../../../src/schema/trace.js';
+import { createCutOffRecord, type TraceRecord } from '../../../src/schema/trace.js';
 import { periodCsvOf } from '../../../src/views/charts/period-csv.js';
 import { periodsMax } from '../../../src/views/charts/period-fold.js';
 import { runHere } from '../../cli/run-here.js';
 import { recordsOf } from '../../tui/picture/runs.js';
 import { kill, loss, lostAt, madeRun, pace, request, seriesOf, steady } from './made-runs.js';
 
-const csvAfter = (...records: Parameters<typeof madeRun>) =>
+const csvAfter = (...records: (TraceRecord | readonly TraceRecord[])[]) =>
   periodCsvOf(madeRun(pace(0, 'full'), request(0, 500), ...records), 0) ?? expect.fail('no run');
 
 test('numbers are plain and have one unit, a missing figure is empty, and text is quoted', () => {
