@@ -85,7 +85,9 @@ function press(...names: readonly string[]): void {
 test('a warning about a preset is shown when its run opens', async () => {
   expect(store.state.notice).toBeNull();
   press(...':start run2', 'enter', 'y');
+  await until(() => store.state.screen === 'run' && deeds.includes('started run2'));
   await until(() => store.state.notice?.text === 'unfit');
+  expect(store.state.notice?.tone).toBe('error');
 });
 
 test.each([

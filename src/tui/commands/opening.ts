@@ -114,7 +114,8 @@ async function showOpened(context: CommandContext, opened: OpenRunResult): Promi
     if (context.isQuitting) await opened.session.close();
     else beginRun(context, opened, true);
     if (opened.guide !== undefined) store.dispatch({ type: 'guided', guide: opened.guide });
-    if (opened.warning) store.dispatch({ type: 'say', text: opened.warning, tone: 'warning' });
+    // A notice with the tone 'warning' would vanish as soon as the nodes have started.
+    if (opened.warning) store.dispatch({ type: 'say', text: opened.warning, tone: 'error' });
     if (opened.simulateFrom !== undefined && !context.opensFirst)
       store.dispatch({ type: 'say', text: 'The file was reloaded. E shows how the steps end.', tone: 'info' });
   } else if (context.opensFirst) {
