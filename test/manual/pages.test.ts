@@ -62,18 +62,7 @@ async function commandTable(): Promise<string> {
   return table('command', 'use it to', rows);
 }
 
-const ofDashboard = [
-  'Nodes',
-  'Faults',
-  'Run',
-  'Diagram',
-  'Time',
-  'Log and messages',
-  'Move',
-  'Home',
-  'Start panel',
-  'Program',
-];
+const ofDashboard = ['Nodes', 'Faults', 'Run', 'Diagram', 'Time', 'Log and messages', 'Move', 'Home', 'Program'];
 const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 
 /** Returns one table for each group. Keys that only answer a prompt are left out, since the prompt explains them. */
@@ -118,7 +107,7 @@ test('the manual lists the commands, presets, apps, keys, terms and limits that 
     keys: {
       'dashboard keys': keyTables(ofDashboard),
       'playground keys': keyTables(ofPlayground),
-      'question keys': keyTables(['Be the node', 'What a wrong answer breaks']),
+      'question keys': keyTables(['Be the node']),
     },
     glossary: { glossary: glossaryTable() },
     limits: { limits: limitRows() },
