@@ -8,7 +8,7 @@ faults:
   # Only a3 will get to vote for tea, and tea's client cannot take it to another proposer.
   - { at: 0s, do: loss 100% p0 -> a4 a5 of accept }
   - { at: 0s, do: cut c7 -> p1 p2 }
-  - { at: 300ms, do: propose tea p0, client: c7 }
+  - { at: 150ms, do: propose tea p0, client: c7 }
   # Without a5, every quorum includes a3.
   - { at: 900ms, do: kill p0 a5 }
   - { at: 1100ms, do: propose milk p1, client: c8 }

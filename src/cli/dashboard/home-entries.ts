@@ -22,7 +22,10 @@ const lessonPresets = [
 const firstPreset = 'run3';
 
 /** These play themselves. */
-const demoPresets = ['adopt', 'failover'];
+const demoPresets = [
+  { name: 'adopt', summary: 'demo: tea beats milk' },
+  { name: 'failover', summary: 'demo: two leaders die' },
+];
 
 const tutorialScenarios = [
   {
@@ -74,6 +77,7 @@ export function builtInEntries(
     return {
       ...{ section, group, name, title, teaches: [teaches] },
       ...tried,
+      ...demoPresets.find((each) => each.name === name),
       ...(tried === undefined ? {} : { thingsToTry: tried.tryPlan.things.slice(0, 3).map(({ text }) => text) }),
       ...sketches.get(name),
       isSelectedFirst: section === 'Run' && name === firstPreset,
@@ -81,7 +85,7 @@ export function builtInEntries(
     };
   };
   const named = (names: readonly string[]) => names.flatMap((name) => presets.filter((preset) => preset.name === name));
-  const main = named([...mainPresets.map(({ name }) => name), ...demoPresets]);
+  const main = named([...mainPresets, ...demoPresets].map(({ name }) => name));
   return [
     ...main.map((preset) => entryOf(preset, 'Run', '')),
     ...presets
