@@ -20,6 +20,7 @@ describe('faults of a running cluster', () => {
     const { cluster, seen } = await startReady('obedient', { storage: 'disk' });
     for (const [request, reason] of faultRefusals)
       expect(await cluster.request(request)).toEqual({ ok: false, reason });
+    await cluster.whenComplete();
     expect(seen.records.filter(({ kind }) => kind === 'faults')).toHaveLength(1);
     expect(seen.events(1).map(({ type }) => type)).toEqual(['spawned', 'ready']);
   });

@@ -33,6 +33,8 @@ test('learner and client decide the value of the client, and the trace has no ga
 test('an acceptor that is killed and restarted from its disk keeps its promise and can vote', async () => {
   const { cluster, seen } = await start(realWorker, { clients, storage: 'disk' });
   await decided(seen, 5, 0);
+  // The other two acceptors may have decided without this one.
+  await seen.untilSome((record) => record.node === 1 && sends(record, 'promise'));
   await cluster.request({ type: 'kill', node: nodeId(1) });
   await cluster.request({ type: 'restart', node: nodeId(1), wipe: false });
   expect(await seen.until(processEvent(1, 'ready', 2))).toMatchObject({ event: { canVote: true } });

@@ -85,7 +85,8 @@ test('replicas keep their state and their disk ids after kill -9', async () => {
   await results(seen, 1);
   for (const node of ids(0, 1, 2)) await cluster.request({ type: 'kill', node });
   for (const node of ids(0, 1, 2)) await cluster.request({ type: 'restart', node, wipe: false });
-  await seen.until(processEvent(2, 'ready', 2));
+  for (const node of ids(0, 1, 2))
+    await seen.untilSome((record) => record.kind === 'step' && record.node === node && record.incarnation === 2);
   expect(await cluster.request(propose('get a'))).toEqual({ ok: true });
   expect((await results(seen, 2)).at(-1)).toBe('1');
   const boots = seen.records.flatMap((record) =>

@@ -44,7 +44,7 @@ describe('the beginning of a run', () => {
     const { seen } = await startReady('one-exits-at-once');
     const { event } = await seen.until(processEvent(0, 'exited'));
     expect(event).toMatchObject({ code: 7, signal: null, expected: false });
-    expect(seen.events(1)).toContainEqual(expect.objectContaining({ type: 'ready', canVote: true }));
+    expect(await seen.until(processEvent(1, 'ready'))).toMatchObject({ event: { canVote: true } });
   });
 
   test('if no worker starts, the cluster closes and reports the last stderr line of a worker', async () => {

@@ -34,7 +34,7 @@ describe('the end of a worker', () => {
 
   test('a worker that sends invalid frames is disconnected, with a note', async () => {
     const { seen } = await startReady('bad-frames');
-    const note = await seen.untilSome((record) => record.kind === 'note');
+    const note = await seen.untilSome((record) => record.kind === 'note' && record.level === 'warning');
     expect(note).toMatchObject({
       text: 'the process of node 0 sent invalid data to paxos-tui and was disconnected',
     });
