@@ -5,6 +5,7 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import { moveSentence } from '../../../src/sim/play/move-sentence.js';
 import { playedMove } from '../../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
+import { valueWarning } from '../../../src/sim/scenario/value-warning.js';
 import { helpLines } from '../../../src/tui/help.js';
 import { FaultyRun } from '../../tui/faulty-run.js';
 
@@ -144,4 +145,23 @@ test.each([
   const example = `crash ${acceptor} before-persist accept`;
   expect(run(`crash ${node} torn`)).toMatchObject({ ok: false, reason: expect.stringContaining(`"${example}"`) });
   expect(run(example).ok).toBe(true);
+});
+
+test.each([
+  ['kill a2 a3', 'exited', [2, 3], null],
+  ['restart a2, 4 wiped', 'exited', [2, 4], null],
+  ['pause a2,learners', 'paused', [2, 5], null],
+  ['pause a2, a3', 'paused', [2, 3], null],
+  ['pause a2 a3', 'paused', [2], 'this applies only to a2; for several nodes, write "pause a2,a3"'],
+])('a scenario reads the list in "%s"', (line, type, nodes, warning) => {
+  const result = replay(line);
+  const trace = result.ok ? result.trace : expect.fail(result.reason);
+  expect(trace.flatMap((each) => (each.kind === 'process' && each.event.type === type ? each.subject : []))).toEqual(
+    nodes,
+  );
+  expect(valueWarning(playedMove(line), true)).toBe(warning);
+});
+
+test('a scenario refuses a list with an unknown node', () => {
+  expect(inScenario('kill a2 a9')).toContain('a9');
 });
