@@ -113,7 +113,7 @@ export class OwnProtocolOutcome {
   /** A protocol with a goal or with requests is measured by these. In any other, every node has to decide. */
   get isWorkDone(): boolean {
     const { hasGoal, requests } = this.#checks;
-    if (hasGoal || requests > 0) return !this.isGoalOpen && this.#answeredIds.size >= requests;
+    if (hasGoal || requests + this.#plannedCount > 0) return !this.isGoalOpen && this.#answeredIds.size >= requests;
     return this.#decidedNodes.size === this.#nodeCount;
   }
 

@@ -13,8 +13,8 @@ import { Tries } from './tries.js';
 
 export class OwnWork {
   readonly outcome = new OwnProtocolOutcome();
-  /** A request that the file lacks may put its goal out of reach. */
-  hasTypedRequest = false;
+  /** A request that the file lacks may put its goal out of reach. And the goal may need one that is planned. */
+  hasTypedRequest: boolean;
   /** The clients with a typed request, until they have nothing left to ask. */
   private typedAt = new Set<NodeId>();
   /** The highest slot that each node has decided since its start. */
@@ -30,7 +30,9 @@ export class OwnWork {
   constructor(
     private readonly run: RunStartRecord,
     private readonly nodesNeeded: number | null = null,
-  ) {}
+  ) {
+    this.hasTypedRequest = run.preset.events.some(({ action }) => action.type === 'propose');
+  }
 
   fork(): OwnWork {
     return forkInto(new OwnWork(this.run, this.nodesNeeded), this);
