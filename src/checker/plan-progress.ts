@@ -1,8 +1,8 @@
 /** How far a run has come with the requests that its preset plans. Until they are done, its outcome is open. */
-import { getOrAdd, update } from '../collections/update.js';
+import { getOrAdd } from '../collections/update.js';
 import type { Decree, NodeId } from '../paxos/ballot.js';
 import { labelOf } from '../paxos/configuration.js';
-import { planEndMsOf, unsentRequestText } from '../schema/planned-requests.js';
+import { isProposal, planEndMsOf, unsentRequestText } from '../schema/planned-requests.js';
 import { plannedRequestCount, type Preset } from '../schema/preset.js';
 import { takesTypedRequest, typedRequestId } from '../schema/session.js';
 import type { StepRecord, TraceRecord } from '../schema/trace.js';
@@ -20,6 +20,8 @@ type ClientWork = {
 export class PlanProgress {
   readonly #endMs: number;
   #isOver = false;
+  /** Proposals that were sent, but that no client has reported yet. The trace goes on without a process that hangs. */
+  #untakenCount = 0;
   #unsentText: string | null = null;
   readonly #clients = new Map<NodeId, ClientWork>();
 
@@ -31,10 +33,18 @@ export class PlanProgress {
     if (record.kind === 'note') {
       this.#isOver ||= record.isPlanOver === true;
       this.#unsentText ??= unsentRequestText(record, this.preset);
+      const event = this.preset.events[record.plannedEvent ?? -1];
+      if (event !== undefined && isProposal(event.action) && record.skipped === undefined) this.#untakenCount++;
     } else if (record.kind === 'step') this.#foldStep(record);
-    else if (record.kind === 'counts')
-      update(this.#workOf(record.node), { typed: record.typed ?? 0, invoked: record.invoked });
-    else if (record.kind === 'process' && record.event.type === 'exited') this.#clients.delete(record.subject);
+    else if (record.kind === 'counts') {
+      const work = this.#workOf(record.node);
+      this.#noteTaken(work, (record.typed ?? 0) - work.typed);
+      work.invoked = record.invoked;
+    } else if (record.kind === 'process' && record.event.type === 'exited') {
+      this.#clients.delete(record.subject);
+      // They may have died with this client.
+      if (this.preset.configuration.clients.includes(record.subject)) this.#untakenCount = 0;
+    }
   }
 
   /** `judge` gives the outcome without the plan, for a time that counts from the plan's last entry. */
@@ -59,7 +69,12 @@ export class PlanProgress {
       if (expect.outcome === 'learned' && typed > 0 && invoked < typed + plannedRequestCount(plan))
         return `${label} has not submitted all of its values`;
     }
-    return null;
+    return this.#untakenCount > 0 ? 'a client has not taken its planned request' : null;
+  }
+
+  #noteTaken(work: ClientWork, count: number): void {
+    work.typed += count;
+    this.#untakenCount = Math.max(0, this.#untakenCount - count);
   }
 
   #workOf(node: NodeId): ClientWork {
@@ -69,7 +84,7 @@ export class PlanProgress {
   #foldStep(step: StepRecord): void {
     const { node, input, effects } = step;
     const work = this.#workOf(node);
-    if (takesTypedRequest(step)) work.typed++;
+    if (takesTypedRequest(step)) this.#noteTaken(work, 1);
     else if (input.type === 'propose' && input.requestId === typedRequestId)
       this.#unsentText ??= `${labelOf(this.preset.configuration, node)} has refused to send a request`;
     if (input.type === 'message' && input.message.type === 'decision') work.awaitedDecrees.delete(input.message.decree);

@@ -22,8 +22,8 @@ type ClusterParts = {
   readonly rollCall: RollCall;
 };
 
-/** An event waits at most so long for a process that neither starts nor ends. */
-const settleMaxMs = 10_000;
+/** An event waits at most so long for a process that neither starts nor ends. A busy machine can need much of it. */
+const settleMaxMs = 60_000;
 
 export class LivePlan {
   readonly #view = createClusterView();
@@ -31,6 +31,8 @@ export class LivePlan {
   readonly #due: TimedEvent[] = [];
   #openActionsLeft: number;
   #actionsUnderWay = 0;
+  /** Until a roll call, a request's datagram could reach a worker before the fault that was planned ahead of it. */
+  #hasNewFault = false;
   #onChange: (() => void) | null = null;
 
   constructor(private readonly parts: ClusterParts) {
@@ -54,10 +56,11 @@ export class LivePlan {
     for (const event of this.#due) {
       const performOnceSettled = async (): Promise<void> => {
         await this.#whenSettled();
+        this.#hasNewFault = false;
         this.#perform(event);
       };
       // In a pause, each step waits for the records.
-      const isKnown = !isOpenAction(event.action) || runtimeSettings.isPausedByUser;
+      const isKnown = !(isOpenAction(event.action) || this.#hasNewFault) || runtimeSettings.isPausedByUser;
       if (isPlainFault(event.action) || (isKnown && this.#isSettled())) this.#perform(event);
       else await hold.holdUntil(performOnceSettled);
     }
@@ -76,6 +79,7 @@ export class LivePlan {
       note: (note) => journal.add(note),
     });
     for (const action of entry.begin()) {
+      this.#hasNewFault ||= isPlainFault(action);
       const takesTime = action.type === 'restart' || action.type === 'pause';
       if (takesTime) this.#actionsUnderWay++;
       void control.perform(action).then((answer) => {

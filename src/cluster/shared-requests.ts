@@ -33,6 +33,8 @@ export type RequestReceivers = {
   /** Tells the user how to start a client. Appended to the error "no client is up". */
   readonly startClientHint: string;
   isReachable(node: NodeId): boolean;
+  /** A paused node is not reachable, but reads its frames when it is resumed. */
+  isPaused?(node: NodeId): boolean;
   /** Returns the reason why the node cannot release a held message; null if it can. */
   problemOfRelease(node: NodeId): string | null;
   send(node: NodeId, frame: HubToWorker): void;
@@ -116,7 +118,9 @@ export class SharedRequests {
     const problem = problemOfLoad(this.#nodes.configuration, request);
     if (problem !== null) return requestRejected(problem);
     const { client, workload } = request;
-    const receivers = this.#reachableClients(client);
+    const receivers = (client === null ? this.#nodes.configuration.clients : [client]).filter(
+      (node) => this.#nodes.isReachable(node) || (workload === null && this.#nodes.isPaused?.(node) === true),
+    );
     if (receivers.length === 0) return this.#rejectWithoutClient(client);
     for (const node of receivers) this.#nodes.send(node, { type: 'load', workload });
     return requestAccepted;
@@ -129,12 +133,6 @@ export class SharedRequests {
 
   #runningProposerOf(client: NodeId): NodeId | null {
     return runningProposerOf(this.#network(), this.#runtimeSettings.preset.clients, client);
-  }
-
-  /** Returns the given client, or all clients if `client` is null. Clients that are not connected are left out. */
-  #reachableClients(client: NodeId | null): readonly NodeId[] {
-    const clients = client === null ? this.#nodes.configuration.clients : [client];
-    return clients.filter((node) => this.#nodes.isReachable(node));
   }
 
   #rejectWithoutClient(client: NodeId | null): SessionAnswer {

@@ -8,6 +8,8 @@ import { createExpectation } from '../checker/expectation.js';
 import { canRepeatSteps, createMachine } from '../protocols/machines.js';
 import type { SessionRequest } from '../schema/session.js';
 import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
+import { planEndMsOf } from '../schema/planned-requests.js';
+import { simulatedPace } from '../sim/world/world.js';
 import { isDeepEqual } from '../sim/retrace.js';
 import { createSimulatedSession } from '../sim/simulated-session.js';
 import { messageKeyText } from '../views/trace/step.js';
@@ -106,13 +108,15 @@ async function simulateBranch(
   const expectation = createExpectation();
   let foldedCount = 0;
   const changedAtMs = records.at(-1)?.atMs ?? 0;
+  const limitMs =
+    Math.max(changedAtMs, planEndMsOf(run.preset) * simulatedPace(pace).timeScale) + run.preset.expect.withinMs;
   const lastRecord = records.length + recordsAfterChangeMax;
   const isOver = (): boolean => {
     for (const record of records.slice(foldedCount)) expectation.fold(record);
     foldedCount = records.length;
     const atMs = records.at(-1)?.atMs ?? 0;
     if (atMs <= Math.max(changedAtMs + aftermathMs, recordedEndMs)) return false;
-    return expectation.state(0).state === 'held' || atMs > changedAtMs + run.preset.expect.withinMs;
+    return expectation.state(0).state === 'held' || atMs > limitMs;
   };
   while (records.length < lastRecord && !isOver() && session.clock.step());
   await session.close();

@@ -5,6 +5,7 @@ import { protocolPresets } from '../protocols/presets.js';
 import type { Preset } from '../schema/preset.js';
 import type { MissingWorkload, ProtocolPresets } from './protocol-presets.js';
 import type { Problem } from './shapes/problem.js';
+import { hasEndlessLoad, plansRequests } from '../schema/planned-requests.js';
 import { endsLoad, isWorkRequest } from '../schema/work-request.js';
 
 type Registry = typeof protocolPresets;
@@ -40,7 +41,8 @@ export const presetShape = v.pipe(v.union(kinds.map(({ shape }) => shape).revers
 
 /** Detects a preset whose clients send no requests. Without a dashboard, it would wait in vain for a decision. */
 export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
-  preset.events.some(({ action }) => isWorkRequest(action) && !endsLoad(action))
+  preset.events.some(({ action }) => isWorkRequest(action) && !endsLoad(action)) ||
+  (plansRequests(preset) && preset.clients.some(hasEndlessLoad))
     ? null
     : (kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null);
 

@@ -1,6 +1,6 @@
 /** What planned requests mean for a run as a whole: how long it lasts, and when its load ends. */
 import type { NodeId } from '../paxos/ballot.js';
-import type { OpenAction, PlannedAction, Preset, TimedAction, TimedEvent } from './preset.js';
+import type { ClientPlan, OpenAction, PlannedAction, Preset, TimedAction, TimedEvent } from './preset.js';
 import type { TraceRecord } from './trace.js';
 import { endsLoad, isWorkRequest } from './work-request.js';
 
@@ -12,8 +12,11 @@ export const isOpenAction = (action: TimedAction): action is OpenAction =>
 export const isPlainFault = (action: TimedAction): action is PlannedAction =>
   !isWorkRequest(action) && !isOpenAction(action);
 
+export const isProposal = (action: TimedAction): boolean =>
+  action.type === 'with-leader' ? action.command.startsWith('members') : action.type === 'propose';
+
 const isRequest = (action: TimedAction): boolean =>
-  action.type === 'with-leader' ? action.command.startsWith('members') : !isPlainFault(action);
+  isProposal(action) || isWorkRequest(action) || action.type === 'heal-all';
 
 export const plansRequests = ({ events }: Plan): boolean => events.some(({ action }) => isRequest(action));
 
@@ -34,16 +37,26 @@ export function loadEndsOf(
   return stopped.map((client) => ({ atMs, action: { type: 'load', client, workload: null } }));
 }
 
-/** For a run that has to end by itself. */
-export const withLoadEnded = (preset: Preset): Preset => ({
-  ...preset,
-  events: [...preset.events, ...loadEndsOf(preset, planEndMsOf(preset))],
-});
+/** For a run that has to end by itself. A client's own endless load begins again with each restart. */
+export function withLoadEnded(preset: Preset): Preset {
+  if (!plansRequests(preset)) return preset;
+  const atMs = planEndMsOf(preset);
+  const ownLoads = preset.clients
+    .filter(hasEndlessLoad)
+    .map(({ node, workload = null }): TimedEvent => ({ atMs, action: { type: 'load', client: node, workload } }));
+  const ends = loadEndsOf({ ...preset, events: [...preset.events, ...ownLoads] }, atMs);
+  return { ...preset, events: [...preset.events, ...ends] };
+}
+
+export const hasEndlessLoad = ({ workload }: ClientPlan): boolean =>
+  workload?.type === 'load' && workload.operations === null;
 
 /** If the record says that planned work never reached a client, returns that as a reason for a failed outcome. */
 export function unsentRequestText(record: TraceRecord, { events }: Plan): string | null {
   if (record.kind !== 'note' || record.skipped === undefined) return null;
   const action = events[record.plannedEvent ?? -1]?.action;
-  if (action === undefined || !isWorkRequest(action) || endsLoad(action)) return null;
+  if (action === undefined) return null;
+  const isOwed = isWorkRequest(action) ? !endsLoad(action) : isProposal(action) && record.leader !== undefined;
+  if (!isOwed) return null;
   return `the planned request "${record.skipped.command}" was never sent: ${record.skipped.reason}`;
 }

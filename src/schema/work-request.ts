@@ -17,7 +17,7 @@ export type WorkRequest =
     }
   /**
    * Replaces the workload of a client of a replicated log. If `client` is null, replaces the workloads of all live
-   * clients. If `workload` is null, the clients stop.
+   * clients. If `workload` is null, the clients stop, and so do paused ones when they are resumed.
    */
   | { readonly type: 'load'; readonly client: NodeId | null; readonly workload: Workload | null }
   /**

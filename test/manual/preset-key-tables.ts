@@ -43,7 +43,7 @@ const joinedRow = (rows: readonly string[], meaning: string): string[] =>
 
 /** Most keys of a timed fault are commands, which faults.md explains. */
 function withCommandsJoined(rows: readonly string[]): readonly string[] {
-  const commands = rows.filter((row) => /^`faults\[\]\.(?!(?:at|do|start|wipe|node)`)/.test(keyOf(row)));
+  const commands = rows.filter((row) => /^`faults\[\]\.(?!(?:at|do|start|wipe|node|client)`)/.test(keyOf(row)));
   const meaning =
     'The [command](faults.md#in-a-preset) of this name, as a shorthand for "do". The value holds its arguments.';
   return withJoined(rows, commands, meaning);

@@ -1,5 +1,8 @@
 /** Requests, "heal all" and the word "leader" in the timed entries of a preset, in a simulation. */
 import { describe, expect, test } from 'vitest';
+import { createExpectation } from '../../src/checker/expectation.js';
+import { whatIfOf } from '../../src/page/what-if.js';
+import { nodeId } from '../../src/paxos/ballot.js';
 import { readPreset } from '../../src/library/preset.js';
 import { missingWorkloadOf } from '../../src/preset/kind.js';
 import { replacedFaultsWarning } from '../../src/preset/overrides.js';
@@ -92,6 +95,38 @@ describe('planned requests', () => {
     expect(answers.length).toBeLessThan(6);
   });
 
+  test('"load off" also stops a client that is paused', () => {
+    const entries = ['300ms load 1', '310ms pause c3', '320ms load off', '330ms resume c3'];
+    expect(run('replicas', entries, 'expect.within=1s').outcome.state).toBe('held');
+  });
+
+  test.each([[['300ms propose get A']], [['300ms load off', '310ms restart c3']]])(
+    "end a client's own endless load: %j",
+    (entries) => {
+      const set = ['clients=[{ load: { outstanding: 1 } }]', 'expect.within=1s'];
+      expect(missingWorkloadOf(presetWith('replicas', entries, ...set))).toBeNull();
+      expect(run('replicas', entries, ...set).outcome.state).toBe('held');
+    },
+  );
+
+  test.each(['steps', 'counters'])('are waited for if their client reports late, at trace=%s', (trace) => {
+    const { records } = run('replicas', [{ at: '1s', do: 'propose get A', client: 'c4' }], `trace=${trace}`);
+    const isLate = ({ node, atMs }: TraceRecord): boolean => node !== null && atMs >= 1_000;
+    const expectation = createExpectation();
+    for (const record of records) if (!isLate(record)) expectation.fold(record);
+    expect(expectation.state(1_000).state).toBe('open');
+    for (const record of records.filter(isLate)) expectation.fold(record);
+    expect(expectation.state(1_000).state).toBe('held');
+  });
+
+  test("are played again by a page's what-if, whose time limit counts from the last entry", async () => {
+    const { records } = run('replicas', ['1s kill leader', '2s propose get A'], 'expect.within=1s');
+    const whatIf = whatIfOf(records);
+    expect(whatIf?.lastEvent).toBe(records.length);
+    const branch = await whatIf?.branch([{ event: 200, request: { type: 'kill', node: nodeId(1) } }]);
+    expect(branch?.ok && branch.records.at(-1)?.atMs).toBeGreaterThan(3_000);
+  });
+
   test('are work enough for a run, and a random search says that it leaves them out', () => {
     const preset = presetWith('replicas', ['1s load'], 'clients=[{}]');
     expect(missingWorkloadOf(preset)).toBeNull();
@@ -150,6 +185,18 @@ describe('"leader"', () => {
 
   test('is a proposer in a broadcast', () => {
     expect(run('multicast', ['1s cut leader->a1', '1s heal all'], 'values=2').notes[0]).toMatch(/the leader is p\d/);
+  });
+
+  test('gets the warnings of a fault that names its node, and no others', () => {
+    const warningsOf = (...entries: string[]) => run('replicas', [...entries, '3s heal all']).warnings.join();
+    expect(warningsOf('1s crash leader torn slot-accept')).toMatch(/"crash r0 torn accept" at 1 s never acted/);
+    expect(warningsOf('1s cut leader', '3s mend leader')).toMatch(/"mend r[12]" at 3 s never acted/);
+    expect(warningsOf('1s loss 10% r1', '1s loss 50% leader', '2s loss 0% r0')).toBe('');
+  });
+
+  test('in "members" fails the run without a client, but not without a leader', () => {
+    expect(run('replicas', ['1s kill clients', '1s members remove leader']).outcome.state).toBe('failed');
+    expect(run('replicas', ['1s kill leader', '1s members remove leader']).outcome.state).toBe('held');
   });
 
   test('makes no run wait, like any other fault', () => {

@@ -40,6 +40,7 @@ import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { createProgressLine } from '../output/progress-line.js';
 import { missingWorkloadOf } from '../../preset/kind.js';
 import { idleFaultWarnings } from '../../views/trace/idle-faults.js';
+import { plansRequests } from '../../schema/planned-requests.js';
 import { replacedFaultsWarning } from '../../preset/overrides.js';
 import { ownCommand } from '../../system/own-command.js';
 
@@ -67,6 +68,8 @@ export async function runSimCommand(
   if (tooLarge !== null) return exitWithUsageError(tooLarge);
   const isRandom = options.seeds !== undefined || runModeOf(options) !== 'plain';
   const replaced = isRandom ? replacedFaultsWarning(preset, options.set) : null;
+  if (small !== undefined && plansRequests(loaded.preset))
+    printNotice("--small leaves out the preset's planned requests and faults. To run them, use --seed alone");
   if (replaced !== null) printNotice(`${replaced}. To run them, use --seed without --swarm or --strokes`);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
   if (options.seeds === undefined) return simulateOneSeed(preset, options);

@@ -9,13 +9,16 @@ import type { WorkRequest } from '../../schema/work-request.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import { truncateText } from '../../views/words/printable.js';
 import type { NetworkFaults } from './fault.js';
-import { noLeaderReason, withLeader, workingLeaderOf } from './leader.js';
+import { noLeaderReason, workingLeaderOf } from './leader.js';
 import { inactiveFaultOf } from './node-fault-kinds.js';
 import type { ProcessPhase } from './request-problems.js';
-import { parseExactCommand, timedCommandOf } from './timed-command.js';
+import { parseWithLeader, timedCommandOf } from './timed-command.js';
 import { isPlainFault } from '../../schema/planned-requests.js';
 
-export type PlanNote = Pick<NoteRecord, 'kind' | 'level' | 'text' | 'plannedEvent' | 'skipped' | 'isPlanOver'>;
+export type PlanNote = Pick<
+  NoteRecord,
+  'kind' | 'level' | 'text' | 'plannedEvent' | 'leader' | 'skipped' | 'isPlanOver'
+>;
 
 export const planOverNote: PlanNote = {
   kind: 'note',
@@ -43,6 +46,8 @@ export function unsafeRestartReason(view: ClusterView, node: NodeId, wipe: boole
 const commandLengthMax = 200;
 
 export class DueEntry {
+  #named: Pick<PlanNote, 'leader'> = {};
+
   constructor(
     private readonly event: TimedEvent,
     private readonly cluster: ClusterAtEvent,
@@ -61,8 +66,9 @@ export class DueEntry {
       this.noteSkipped(action, noLeaderReason);
       return [];
     }
+    this.#named = { leader: leader.node };
     this.#announce(` (the leader is ${leader.label})`);
-    const parsed = parseExactCommand({ ...action, command: withLeader(action.command, leader.label) }, preset);
+    const parsed = parseWithLeader(action, leader.node, preset);
     if (!parsed.ok) this.noteSkipped(action, parsed.reason.replace(/\.$/, ''));
     return parsed.ok ? parsed.value : [];
   }
@@ -82,7 +88,8 @@ export class DueEntry {
   }
 
   #note(note: Omit<PlanNote, 'kind'>): void {
-    this.cluster.note({ kind: 'note', ...note, plannedEvent: this.cluster.preset.events.indexOf(this.event) });
+    const plannedEvent = this.cluster.preset.events.indexOf(this.event);
+    this.cluster.note({ kind: 'note', ...note, plannedEvent, ...this.#named });
   }
 
   #textOf(action: TimedAction): string {

@@ -46,13 +46,16 @@ export function parseTimedCommand(timed: TimedCommand, cluster: PlannedCluster):
   if (problem !== null) return requestRejected(problem);
   const tries = namedNodesIn(cluster.configuration)
     .filter(({ roles }) => roles.includes('replica') || roles.includes('proposer'))
-    .map(({ label }) => parseExactCommand({ command: withLeader(command, label), client }, cluster));
+    .map(({ node }) => parseWithLeader(timed, node, cluster));
   if (tries.some(({ ok }) => ok)) return parsedValue([{ type: 'with-leader', command: command.trim(), client }]);
   return tries[0] ?? requestRejected('This cluster has no node that could lead.');
 }
 
+export const parseWithLeader = ({ command, client }: TimedCommand, leader: NodeId, cluster: PlannedCluster) =>
+  parseExactCommand({ command: withLeader(command, labelOf(cluster.configuration, leader)), client }, cluster);
+
 /** Parses a command whose meaning does not depend on the cluster's state. */
-export function parseExactCommand(
+function parseExactCommand(
   timed: TimedCommand,
   cluster: PlannedCluster,
 ): ParseResult<readonly (PlannedAction | WorkRequest)[]> {

@@ -8,11 +8,11 @@ import {
   toClientInput,
 } from '../../faults/grammar/client-requests.js';
 import type { FaultSettings } from '../../faults/settings.js';
-import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
+import { decreeNumber } from '../../paxos/ballot.js';
 import type { Preset } from '../../schema/preset.js';
 import { requestAccepted, requestRejected, type SessionAnswer, typedRequestId } from '../../schema/session.js';
 import type { WorkRequest } from '../../schema/work-request.js';
-import { isUp, openDecree, type SimulatedNodes, submitInput } from './nodes.js';
+import { isDown, isUp, openDecree, type SimulatedNodes, submitInput } from './nodes.js';
 
 type ProposeRequest = Extract<WorkRequest, { type: 'propose' }>;
 type NextDecreeRequest = Extract<WorkRequest, { type: 'next-decree' }>;
@@ -74,7 +74,9 @@ function answerLoadRequest(world: NodesInNetwork, { configuration }: Preset, req
   const problem = problemOfLoad(configuration, request);
   if (problem !== null) return requestRejected(problem);
   const { client, workload } = request;
-  const speakers = runningClients(world, configuration.clients, client);
+  const speakers = (client === null ? configuration.clients : [client]).filter((node) =>
+    workload === null ? !isDown(world.nodes, node) : isUp(world.nodes, node),
+  );
   if (speakers.length === 0) return requestRejected(clientDownText(configuration, client));
   for (const speaker of speakers) submitInput(world.nodes, speaker, { type: 'load', workload });
   return requestAccepted;
@@ -85,6 +87,3 @@ const networkOf = (world: NodesInNetwork, configuration: Preset['configuration']
   faults: world.faults(),
   isRunning: (node) => isUp(world.nodes, node),
 });
-
-const runningClients = (world: NodesInNetwork, clients: readonly NodeId[], client: NodeId | null): readonly NodeId[] =>
-  (client === null ? clients : [client]).filter((node) => isUp(world.nodes, node));

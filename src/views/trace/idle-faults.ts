@@ -17,7 +17,7 @@ import type { FaultRule, FaultSettings, RuleMessageType } from '../../faults/set
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
-import type { PlannedAction, Preset } from '../../schema/preset.js';
+import type { PlannedAction, Preset, TimedEvent } from '../../schema/preset.js';
 import type { DeliveryFaultRecord, NoteRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { ruleMessageTypeOf } from '../words/json-words.js';
 import { ruleTypeName } from '../words/message-words.js';
@@ -25,7 +25,7 @@ import { didYouMean } from '../words/nearest.js';
 import { formatList } from '../words/words.js';
 import { createPresetClock } from './preset-clock.js';
 import { RunningTime } from './running-time.js';
-import { timedCommandOf } from '../../faults/grammar/timed-command.js';
+import { parseWithLeader, timedCommandOf } from '../../faults/grammar/timed-command.js';
 import { isPlainFault } from '../../schema/planned-requests.js';
 
 type FaultPlan = Pick<Preset, 'rules' | 'groups' | 'crashes' | 'events'>;
@@ -76,7 +76,8 @@ export class IdleFaults {
   #watches: Watch[] = [];
   /** The actions on processes and disks that the trace has not shown so far. */
   #undoneParts: { readonly action: PlannedAction; readonly watch: Watch }[] = [];
-  #emptyRules: readonly IdleFault[] = [];
+  /** What each event with the word "leader" has turned out to mean. */
+  readonly #meanings = new Map<TimedEvent, readonly TimedEvent[]>();
   /** The requests and open actions of which the log has not told so far, by their index in the preset. */
   readonly #untoldEvents = new Map<number, IdleFault>();
   readonly #skipped: IdleFault[] = [];
@@ -126,8 +127,15 @@ export class IdleFaults {
 
   list(): readonly IdleFault[] {
     const preset = this.#preset;
-    const known = [...this.#emptyRules, ...this.#skipped, ...this.#untoldEvents.values()];
-    if (preset === null || this.#watches.length === 0) return known;
+    if (preset === null) return [];
+    const { rules, groups, events } = this.options.plan ?? preset;
+    const known = [
+      ...emptyRulesIn(rules, preset),
+      ...missedEndsIn({ rules, groups, events: events.flatMap((event) => this.#meanings.get(event) ?? event) }, preset),
+      ...this.#skipped,
+      ...this.#untoldEvents.values(),
+    ];
+    if (this.#watches.length === 0) return known;
     const names = namedNodesIn(preset.configuration);
     const pace = this.options.pace ?? preset.pace;
     const clock = createPresetClock(this.#clockRecords, { ...preset, pace }, this.#runningTime);
@@ -145,7 +153,6 @@ export class IdleFaults {
   #watchPlan(preset: Preset): void {
     this.#preset = preset;
     const { rules, groups, crashes, events } = this.options.plan ?? preset;
-    this.#emptyRules = [...emptyRulesIn(rules, preset), ...missedEndsIn({ rules, groups, events }, preset)];
     for (const [index, { atMs, action }] of preset.events.entries()) {
       if (isPlainFault(action)) continue;
       const fault = `"${timedCommandOf(action, preset.configuration).command}" at ${atMs / 1000} s`;
@@ -171,12 +178,27 @@ export class IdleFaults {
     this.#foldSettings(preset);
   }
 
-  #foldNote({ plannedEvent = -1, skipped }: NoteRecord): void {
+  #foldNote({ plannedEvent = -1, skipped, leader }: NoteRecord): void {
     this.#untoldEvents.delete(plannedEvent);
     const event = this.#preset?.events[plannedEvent];
-    if (skipped === undefined || event === undefined || isPlainFault(event.action)) return;
-    const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
-    this.#skipped.push({ fault, cause: 'skipped', hint: skipped.reason });
+    if (event === undefined || isPlainFault(event.action)) return;
+    if (skipped !== undefined) {
+      const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
+      this.#skipped.push({ fault, cause: 'skipped', hint: skipped.reason });
+    } else if (leader !== undefined) this.#watchWithLeader(event, leader);
+  }
+
+  #watchWithLeader(event: TimedEvent, leader: NodeId): void {
+    if (event.action.type !== 'with-leader' || this.#preset === null) return;
+    const parsed = parseWithLeader(event.action, leader, this.#preset);
+    const actions = parsed.ok ? parsed.value.filter(isPlainFault) : [];
+    this.#meanings.set(
+      event,
+      actions.map((action) => ({ ...event, action })),
+    );
+    // The leader runs, so any other fault acts at once.
+    const watched = actions.filter((action) => isNetworkChange(action) || action.type === 'plan-crash');
+    if (watched.some(beginsFault)) this.#watch(watched, event.atMs);
   }
 
   #foldSettings({ rules, groups }: Pick<FaultSettings, 'rules' | 'groups'>): void {

@@ -1,4 +1,5 @@
 /** How a preset of a replicated log is recognised and read. */
+import { hasEndlessLoad } from '../../../schema/planned-requests.js';
 import type { Preset } from '../../../schema/preset.js';
 import { logShape, logSettingNames, type LogShape } from './shape.js';
 import { type DataPath, type Problem, valueAtPath } from '../../../preset/shapes/problem.js';
@@ -88,7 +89,7 @@ const exampleCommands: { readonly [app in AppName]: string } = {
 };
 
 function missingLogWorkload(clients: Preset['clients'], app: AppName): MissingWorkload | null {
-  if (clients.some(({ workload }) => workload?.type === 'load' && workload.operations === null)) {
+  if (clients.some(hasEndlessLoad)) {
     const advice = "limit the number of operations, for example with --set 'clients=[{load: {operations: 1000}}]'";
     return {
       reason: 'would never end, because one of its clients sends requests forever',
