@@ -6,8 +6,19 @@ f: 2
 clients:
   - pause: 500ms
     lanes:
-      - [append A a, append A b, append A c, append A d, append A e, append A f, append A g, append A h,
-         append A i, append A j, append A k, append A l, get A]
+      - - append A a
+        - append A b
+        - append A c
+        - append A d
+        - append A e
+        - append A f
+        - append A g
+        - append A h
+        - append A i
+        - append A j
+        - append A k
+        - append A l
+        - get A
 faults:
   - { at: 2s, do: kill leader }
   - { at: 5s, do: kill leader }

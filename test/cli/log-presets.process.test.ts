@@ -12,7 +12,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const presetsFolder = fileURLToPath(new URL('../../presets', import.meta.url));
-const ofDecrees = ['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1'];
+const ofDecrees = ['run', 'run2', 'run3', 'duel', 'minority', 'crash-phase-1', 'adopt'];
 const names = (await listPresets(presetsFolder)).map(({ name }) => name).filter((name) => !ofDecrees.includes(name));
 
 describe('each preset of a replicated log meets its expectation', () => {

@@ -18,7 +18,7 @@ const requestTypes: readonly RuleMessageType[] = ['request', 'client-request', '
  * Returns the running client whose request gets to the most nodes, and of those one that can hear the answer. Among
  * equals, the first. Undefined if no client runs.
  */
-export function bestPlacedClient(network: Network, proposer: NodeId | null): NodeId | undefined {
+function bestPlacedClient(network: Network, proposer: NodeId | null): NodeId | undefined {
   let best: { readonly client: NodeId; readonly score: number } | undefined;
   for (const client of network.configuration.clients.filter(network.isRunning)) {
     const reached = [...nodesReachedBy(network, client, proposer)];

@@ -36,7 +36,7 @@ export const usageByApp: { readonly [Name in AppName]: readonly CommandUsage[] }
   custom: [],
 };
 
-export const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
+const membersCommandUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
 
 export const operationUsage = (app: AppName): readonly string[] => [
   ...usageByApp[app].map(({ syntax }) => syntax),
