@@ -3,7 +3,7 @@ import { render } from 'ink';
 import { asciiGlyphs, setBackground, unicodeGlyphs } from './terminal/look.js';
 import { chosenBackground } from './terminal/palette.js';
 import type { HomeEntry } from './state/menu.js';
-import { listenToKeys } from './terminal/keys.js';
+import { escHoldMs, listenToKeys } from './terminal/keys.js';
 import { updatePanes, ScreenCanvas } from './panes/live-panes.js';
 import { caretOf } from './footer.js';
 import { HomePlayer, entryToPlay } from './screens/home-player.js';
@@ -34,8 +34,14 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
   const screen = new Screen(process.stdout, process.stderr, options.asciiBorders);
   const parts = createDashboard(options, screen);
   const { store, runner, ended, fail, finish } = parts;
+  const holdMs = (): number => {
+    const { overlay } = store.state;
+    const hasTypedText =
+      overlay?.type === 'input' ? overlay.text !== '' : overlay?.type === 'help' && overlay.query !== '';
+    return escHoldMs({ isOverSsh: Boolean(process.env.SSH_CONNECTION), hasTypedText });
+  };
   // This turns the terminal's echo off. A key that is echoed onto the first frame would stay there.
-  const stopKeys = listenToKeys(process.stdin, (presses) => store.handleKeyPresses(presses));
+  const stopKeys = listenToKeys(process.stdin, (presses) => store.handleKeyPresses(presses), holdMs);
   const ink = render(
     <ErrorBoundary onError={fail}>
       <Root store={store} canvas={parts.canvas} glyphs={parts.glyphs} player={parts.player} />

@@ -1,7 +1,7 @@
 /** Converts terminal input to names of keys, however fast the user types and wherever a chunk ends. */
 import { describe, expect, test } from 'vitest';
 import type { KeyPress } from '../../src/tui/terminal/keys.js';
-import { createKeyReader } from '../../src/tui/terminal/keys.js';
+import { createKeyReader, escHoldMs } from '../../src/tui/terminal/keys.js';
 
 const nameOf = (press: KeyPress): string => {
   if (press.type === 'mouse') return `${press.mouseAction} ${press.column} ${press.row}`;
@@ -139,15 +139,56 @@ test('pasted text is one paste and never keys, whatever is in it and wherever it
   expect(names('\u001b[200~\u001b[201~j')).toEqual(['j']);
 });
 
-test('the rest of an arrow key is that key, even if its escape character was taken for Esc', () => {
-  const reader = createKeyReader();
-  const names = (presses: ReturnType<typeof reader.read>) => presses.map((press) => press.type === 'key' && press.name);
-  const afterEsc = (waits: number, chunk: string) => {
-    reader.read('\u001b');
-    for (let wait = 0; wait < waits; wait++) reader.flush();
-    return names(reader.read(chunk));
-  };
-  expect(afterEsc(1, '[B')).toEqual(['down']);
-  expect(afterEsc(1, '[')).toEqual(['[']);
-  expect(afterEsc(2, '[B')).toEqual(['[', 'B']);
+describe('a sequence that a slow link splits', () => {
+  const esc = '\u001b';
+  const overSsh = escHoldMs({ isOverSsh: true, hasTypedText: false });
+  const inField = escHoldMs({ isOverSsh: false, hasTypedText: true });
+
+  /** Each chunk is followed by a silence of `gapMs`. */
+  function slowly(chunks: readonly string[], gapMs: number, holdMs = 0): readonly string[] {
+    const reader = createKeyReader(() => holdMs);
+    return chunks.flatMap((chunk) => {
+      const presses = [...reader.read(chunk)];
+      for (let leftMs = gapMs; reader.flushAfterMs !== null && reader.flushAfterMs <= leftMs; ) {
+        leftMs -= reader.flushAfterMs;
+        presses.push(...reader.flush());
+      }
+      return presses.map(nameOf);
+    });
+  }
+
+  describe.each(['[D', 'OD', '[1;5D', '[3~', 'OQ', '[15~', '[<0;10;20M', '[M X(', ']11;rgb:0/0/0\u0007'])(
+    'ESC %j',
+    (rest) => {
+      const splits = [
+        [esc, `${rest}j`],
+        [esc, ...rest, 'j'],
+      ];
+
+      test('keeps its meaning over ssh, and in a field with text', () => {
+        for (const holdMs of [overSsh, inField])
+          for (const chunks of splits) expect(slowly(chunks, 100, holdMs)).toEqual(names(`${esc}${rest}j`));
+      });
+
+      test('presses no key once its ESC was taken for Esc', () => {
+        for (const chunks of splits) expect(slowly(chunks, 100)).toEqual(['esc', 'j']);
+        expect(slowly([esc, rest, 'j'], 5_000, overSsh)).toEqual(['esc', 'j']);
+      });
+    },
+  );
+
+  test('may end a second later', () => {
+    expect(slowly([`${esc}[`, 'D'], 1_000)).toEqual(['left']);
+  });
+
+  test('still begins a paste', () => {
+    expect(slowly([esc, `[200~X${esc}[201~`], 100)).toEqual(['esc', 'paste X']);
+  });
+
+  test.each([0, overSsh])('is not what a user types after an Esc that is held for %i ms', (holdMs) => {
+    expect(slowly([esc, 'q'], 100, holdMs)).toEqual(['esc', 'q']);
+    expect(slowly([esc, esc, '[', 'j'], 100, holdMs)).toEqual(['esc', 'esc', '[', 'j']);
+    expect(slowly([esc, ']'], 500, holdMs)).toEqual(['esc', ']']);
+    expect(slowly([esc, '[', 'B'], 1_000, holdMs)).toEqual(['esc', '[', 'B']);
+  });
 });

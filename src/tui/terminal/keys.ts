@@ -27,8 +27,8 @@ type KeyReader = {
    */
   read(chunk: string): readonly KeyPress[];
   /**
-   * Call this after `flushAfterMs` without input. A lone escape character then becomes the Esc key, an unfinished paste
-   * ends, and any other incomplete sequence is dropped.
+   * Call this after `flushAfterMs` without input. A lone escape character then becomes the Esc key unless it is still
+   * held, an unfinished paste ends, and any other incomplete sequence is dropped.
    */
   flush(): readonly KeyPress[];
   /**
@@ -42,16 +42,12 @@ const pasteBegin = '\u001b[200~';
 const pasteEnd = '\u001b[201~';
 /** Maximum length of a paste. The rest is dropped. */
 const pasteLengthMax = 4_096;
-/**
- * The ESC byte is either the Esc key or the start of an escape sequence. If no further byte arrives within this time,
- * we take it as the Esc key.
- */
-const escTimeoutMs = 40;
-/**
- * How long to wait for the rest of an incomplete escape sequence, such as "ESC [ 2". On a slow connection, the rest may
- * arrive late. With a short timeout, it would be misread as key presses.
- */
-const sequenceTimeoutMs = 500;
+/** The ESC byte is the Esc key, or starts a sequence. With Alt, a character follows it within this time. */
+const altTimeoutMs = 40;
+/** How long to wait for the rest of what may also be typed, such as "[" after Esc, or Alt with "]". */
+const doubtTimeoutMs = 500;
+/** How long to wait for the rest of a special key, such as "ESC [ 2". This outlasts a few resends of TCP. */
+const sequenceTimeoutMs = 2_000;
 /** An unfinished escape sequence that reaches this length is discarded. */
 const sequenceLengthMax = 256;
 
@@ -73,8 +69,26 @@ const altSequencePattern = /^\u001b\u001b[[O](\d{0,2})([A-DFH~])/;
 /** Matches the beginning of an escape sequence that may still be completed. */
 const partialSequencePattern = /^\u001b(?:\[M[\s\S]{0,2}|\[\[?|\[[0-?]*[ -/]*|O[\d;]*|[\]P_][^\u0007\u001b]*\u001b?)?$/;
 
-/** Matches the rest of a special key, a mouse report or a paste marker. Nobody types this within one chunk of input. */
-const lateSequencePattern = /^(?:\[[\d;<]*[A-DFHMZm~]|O[A-DFHM])/;
+/** Matches what follows ESC in a special key, a mouse report, a paste marker or an answer of the terminal. */
+const lateSequencePattern = /^(?:\[\d*[A-DFHMZ~]|\[[<?]?\d+;|\[\[[A-E]|O[A-DFHMP-S]|\]\d+;)/;
+/** Matches what may still become such a sequence. */
+const lateBeginningPattern = /^(?:\[[<?]?\d*|O|\]\d*)$/;
+
+/** An ESC that came alone. Unless the rest of a sequence follows, it is the Esc key. */
+type LoneEscape = {
+  /**
+   * - held: Esc is not reported yet, so a sequence still counts as its key.
+   * - reported: Esc has closed what the sequence was meant for, so the sequence is dropped.
+   * - old: likewise, but a "[" no longer waits for what follows it.
+   */
+  readonly stage: 'held' | 'reported' | 'old';
+  readonly following: string;
+};
+
+/** How much longer Esc waits where a link may be slow, or where a false Esc would discard what was typed. */
+export function escHoldMs({ isOverSsh, hasTypedText }: { isOverSsh: boolean; hasTypedText: boolean }): number {
+  return (isOverSsh ? 250 : 0) + (hasTypedText ? 200 : 0);
+}
 
 const keyByFinalLetter: { readonly [final: string]: string } = {
   A: 'up',
@@ -100,12 +114,13 @@ const keyByNumber: { readonly [number: string]: string } = {
  * Creates a key parser that buffers incomplete input. Pasted text is never read as key presses, so that an accidental
  * paste cannot trigger a shortcut such as killing a node. Unknown escape sequences are ignored.
  */
-export function createKeyReader(): KeyReader {
+export function createKeyReader(holdMs: () => number = () => 0): KeyReader {
   let rest = '';
   /** The text of the paste in progress; null outside a paste. */
   let pasted: string | null = null;
-  /** Whether a lone escape character was just taken for the Esc key. The rest of its sequence may still come. */
-  let wasEscFlushed = false;
+  let lone: LoneEscape | null = null;
+  /** Whether `rest` begins with a sequence whose ESC was reported as the Esc key. */
+  let dropsNext = false;
 
   /** Consumes one key press or piece of pasted text from `rest`. Returns null if more input is needed. */
   const next = (): readonly KeyPress[] | null => {
@@ -141,32 +156,51 @@ export function createKeyReader(): KeyReader {
     if (end === -1) return null;
     return text === '' ? [] : [{ type: 'paste', text }];
   };
+  const parse = (text: string): readonly KeyPress[] => {
+    rest += text.replaceAll('\u009b', '\u001b[');
+    const presses: KeyPress[] = [];
+    while (rest !== '') {
+      const found = next();
+      if (found === null) break;
+      if (!dropsNext) pushAll(presses, found);
+      dropsNext = false;
+    }
+    return presses;
+  };
+  const endLoneEscape = ({ stage, following }: LoneEscape): readonly KeyPress[] => {
+    lone = null;
+    if (!lateSequencePattern.test(following))
+      return [...(stage === 'held' ? keyPress('esc') : []), ...parse(following)];
+    dropsNext = stage !== 'held';
+    return parse(`\u001b${following}`);
+  };
+  const flushLoneEscape = ({ stage, following }: LoneEscape): readonly KeyPress[] => {
+    if (following !== '') return endLoneEscape({ stage, following });
+    lone = { stage: stage === 'held' ? 'reported' : 'old', following };
+    return stage === 'held' ? keyPress('esc') : [];
+  };
   return {
     read(chunk) {
       if (pasted !== null && chunk === ctrlC) [pasted, rest] = [null, ''];
-      if (wasEscFlushed && lateSequencePattern.test(chunk)) rest = '\u001b';
-      wasEscFlushed = false;
-      rest += chunk.replaceAll('\u009b', '\u001b[');
-      const presses: KeyPress[] = [];
-      while (rest !== '') {
-        const found = next();
-        if (found === null) break;
-        pushAll(presses, found);
-      }
-      return presses;
+      if (lone === null) return parse(chunk);
+      lone = { ...lone, following: lone.following + chunk };
+      return lone.stage !== 'old' && lateBeginningPattern.test(lone.following) ? [] : endLoneEscape(lone);
     },
     flush() {
-      const [text, wasEsc] = [pasted === null ? '' : pasted + rest.replace(/\u001b.*$/, ''), rest === '\u001b'];
-      const wasPaste = pasted !== null;
-      wasEscFlushed = wasEsc && !wasPaste;
+      if (lone !== null) return flushLoneEscape(lone);
+      const text = pasted === null ? '' : pasted + rest.replace(/\u001b.*$/, '');
+      if (pasted === null && rest === '\u001b') lone = { stage: 'held', following: '' };
       [pasted, rest] = [null, ''];
-      if (wasPaste) return text === '' ? [] : [{ type: 'paste', text }];
-      return wasEsc ? keyPress('esc') : [];
+      dropsNext = false;
+      if (lone !== null && holdMs() === 0) return flushLoneEscape(lone);
+      return text === '' ? [] : [{ type: 'paste', text }];
     },
     get flushAfterMs() {
       if (pasted !== null) return pasteTimeoutMs;
-      if (rest === '') return wasEscFlushed ? sequenceTimeoutMs : null;
-      return rest === '\u001b' ? escTimeoutMs : sequenceTimeoutMs;
+      if (lone?.stage === 'held' && lone.following === '') return holdMs();
+      if (rest === '') return lone === null || lone.stage === 'old' ? null : doubtTimeoutMs;
+      if (rest === '\u001b') return altTimeoutMs;
+      return /^\u001b[[O]/.test(rest) ? sequenceTimeoutMs : doubtTimeoutMs;
     },
   };
 }
@@ -245,8 +279,12 @@ type TerminalInput = Pick<
  * Passes the keys of each chunk to `press`. The returned function removes the listener. Raw mode stays on until the
  * terminal is restored.
  */
-export function listenToKeys(input: TerminalInput, press: (presses: readonly KeyPress[]) => void): () => void {
-  const reader = createKeyReader();
+export function listenToKeys(
+  input: TerminalInput,
+  press: (presses: readonly KeyPress[]) => void,
+  holdMs: () => number,
+): () => void {
+  const reader = createKeyReader(holdMs);
   let timer: NodeJS.Timeout | null = null;
   const stopTimer = (): void => {
     if (timer !== null) clearTimeout(timer);
