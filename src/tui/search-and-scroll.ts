@@ -45,6 +45,7 @@ export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolea
     store.dispatch({ type: 'key', effect: state.screen === 'play' ? continuePlay : showDetails });
     return true;
   }
+  const wasAtEnd = window.isAtEnd;
   if (scroll.by === 'match') {
     if (!findMatchInPane(store, pane, scroll.direction)) return false;
   } else if (scroll.by === 'here') window.moveCursor(0, rows);
@@ -56,9 +57,15 @@ export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolea
   else if (scroll.by === 'page' && !isDiagram) window.turnPage(scroll.direction, rows);
   // The other keys move the cursor, and the page scrolls to follow.
   else window.moveCursor(scroll.direction * (scroll.by === 'line' ? 1 : rows), rows);
+  // Down stops on the last item first, so that it can be selected. An open page needs its item.
+  if (isDownward(scroll) && (scroll.by === 'line' ? wasAtEnd : window.isAtEnd) && state.overlay === null)
+    window.follow();
   store.dispatch({ type: 'followed', pane, follow: window.follows });
   return true;
 }
+
+const isDownward = (scroll: Scroll): boolean =>
+  scroll.by === 'rows' ? scroll.rows > 0 : (scroll.by === 'line' || scroll.by === 'page') && scroll.direction === 1;
 
 /** Moves the cursor of the pane to the next item that contains the searched text. Returns false if there is none. */
 function findMatchInPane(store: Store, pane: LivePane, direction: Direction): boolean {

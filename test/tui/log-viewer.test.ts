@@ -10,6 +10,7 @@ import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { saveEventLog } from '../../src/tui/run-saver.js';
+import { scrollPane } from '../../src/tui/search-and-scroll.js';
 import { clockText } from '../../src/tui/state/clock.js';
 import { type EventLogLine, textWithSubject } from '../../src/views/sentences/sentence.js';
 import { createHandClock } from '../sim/hand-clock.js';
@@ -242,4 +243,38 @@ describe('a run that is longer than the lines in memory', async () => {
     await press('g');
     expect(rows().join('\n')).toMatch(text);
   });
+});
+
+describe.each([
+  ['eventLog', '2'],
+  ['messages', '3'],
+  ['slots', '4'],
+  ['diagram', '5'],
+] as const)('the pane %s follows again', { tags: 'slow' }, (pane, key) => {
+  test('after PgDn, Down or the wheel at its end, and not before', async () => {
+    const { store, press } = readLog(await run(...writes(70)));
+    const followsAfter = async (...keys: readonly string[]): Promise<boolean> => {
+      await press(...keys);
+      return store.state[pane].follow;
+    };
+    expect(await followsAfter(key, 'page-up', 'page-up', 'page-up', 'page-down')).toBe(false);
+    expect(await followsAfter('page-down', 'page-down', 'page-down')).toBe(true);
+    expect(await followsAfter('page-down')).toBe(true);
+    if (store.state.focus === 'nodes') await press('tab');
+    expect(await followsAfter('up', 'down')).toBe(false);
+    expect(await followsAfter('down')).toBe(true);
+    expect(await followsAfter('down')).toBe(true);
+    const turns = [-6, 3, 3, 3].map(
+      (rows) => scrollPane(store, pane, { by: 'rows', rows }) && store.state[pane].follow,
+    );
+    expect(turns).toEqual([false, false, true, true]);
+  });
+});
+
+test('Down on the page of the last line keeps that line', async () => {
+  const { store, press, lines } = readLog(await run());
+  await press('2');
+  if (store.state.focus === 'nodes') await press('tab');
+  await press('up', 'enter', 'down', 'down');
+  expect(store.panes.eventLog.chosen).toBe(lines().at(-1));
 });

@@ -96,6 +96,13 @@ export class ListWindow<Item extends { readonly id: number }> {
     return this.#paused === null;
   }
 
+  /** Whether no item comes after the cursor, or without a cursor, after the page. */
+  get isAtEnd(): boolean {
+    if (this.#paused === null) return true;
+    const { items, cursorIndex, pageEnd } = this.#paused;
+    return this.#countAfter(items[cursorIndex ?? pageEnd - 1]?.id ?? -1) === 0;
+  }
+
   /** The item at the cursor; null if none is chosen. */
   get chosen(): Item | null {
     return this.#paused?.cursorIndex == null ? null : (this.#paused.items[this.#paused.cursorIndex] ?? null);
