@@ -5,7 +5,7 @@ import { RunningTime } from '../views/trace/running-time.js';
 import { type ReportedEvent, readEffect, readFact } from '../views/trace/step-events.js';
 
 /** Where marks meet in one period, the one that comes later in this list is kept. */
-const kindsByRank = ['decision', 'leader', 'fault', 'halt', 'violation'] as const;
+const kindsByRank = ['decision', 'leader', 'fault', 'pause', 'halt', 'violation'] as const;
 
 export type TimeMarkKind = (typeof kindsByRank)[number];
 export type TimeMark = { readonly kind: TimeMarkKind; readonly atMs: number; readonly event: number };
@@ -41,7 +41,7 @@ export class TimeMarks {
     if (record.kind === 'step') for (const effect of record.effects) this.#foldEvent(readEffect(effect), atMs, event);
     else if (record.kind === 'facts') for (const fact of record.facts) this.#foldEvent(readFact(fact), atMs, event);
     else if (record.kind === 'process' && isMarked(record.event) && !this.#isShuttingDown)
-      this.add({ kind: isNodeFaultEvent(record.event) ? 'fault' : 'halt', atMs, event });
+      this.add({ kind: markKindOf(record.event), atMs, event });
     else if (record.kind === 'faults') {
       const faults = JSON.stringify([record.settings.rules, record.settings.groups]);
       if (faults !== (this.#networkFaults ?? faults)) this.add({ kind: 'fault', atMs, event });
@@ -78,6 +78,11 @@ export class TimeMarks {
 
 export const outranks = (mark: TimeMark, other: TimeMark | undefined): boolean =>
   other === undefined || kindsByRank.indexOf(mark.kind) > kindsByRank.indexOf(other.kind);
+
+function markKindOf(event: ProcessEvent): TimeMarkKind {
+  if (isNodeFaultEvent(event)) return 'fault';
+  return event.type === 'paused' ? 'pause' : 'halt';
+}
 
 function isMarked(event: ProcessEvent): boolean {
   switch (event.type) {

@@ -97,7 +97,10 @@ test('the help explains every mark', () => {
   expect(explained).toEqual(expect.arrayContaining(Object.values(timeMarkLegend).map(({ sample }) => sample)));
 });
 
-test('a slow disk does not get the mark of a kill', () => {
+test.each([
+  [{ type: 'slow-disk', delayMs: 500 }, 'fault'],
+  [{ type: 'paused' }, 'pause'],
+] as const)('%j does not get the mark of a kill', (event, kind) => {
   const timeMarks = new TimeMarks();
   const header = {
     kind: 'process',
@@ -107,6 +110,6 @@ test('a slow disk does not get the mark of a kill', () => {
     subject: nodeId(0),
     subjectIncarnation: 1,
   } as const;
-  timeMarks.fold({ ...header, atMs: 1, event: { type: 'slow-disk', delayMs: 500 } }, 1);
-  expect([...timeMarks.marks]).toMatchObject([{ kind: 'fault' }]);
+  timeMarks.fold({ ...header, atMs: 1, event }, 1);
+  expect([...timeMarks.marks]).toMatchObject([{ kind }]);
 });

@@ -14,7 +14,8 @@ export const timeMarkLegend: {
 } = {
   decision: { sample: '◆', look: 'good', meaning: 'a decision' },
   leader: { sample: '★', look: 'bold', meaning: 'a new leader' },
-  halt: { sample: '✕', look: 'bad', meaning: 'a node ends or is paused' },
+  halt: { sample: '✕', look: 'bad', meaning: 'a node ends' },
+  pause: { sample: 'z', look: 'warn', meaning: 'a node is paused' },
   fault: { sample: '╪', look: 'warn', meaning: 'another fault begins or ends' },
   violation: { sample: '!', look: 'alarm', meaning: 'a violation' },
 };
