@@ -1,9 +1,18 @@
 /** Validates the data of a preset file against the schema. Returns the preset, or an error message for each mistake. */
 import * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
+import { ownCommand } from '../system/own-command.js';
 import { presetKindOf } from './kind.js';
 import type { ProtocolPresets } from './protocol-presets.js';
-import { type DataPath, formatPath, joinSentences, type UncheckedPreset, type Problem } from './shapes/problem.js';
+import {
+  type DataPath,
+  formatPath,
+  joinSentences,
+  type UncheckedPreset,
+  type Problem,
+  quote,
+  valueAtPath,
+} from './shapes/problem.js';
 import { keyMistakeOf } from './shapes/quantities.js';
 
 export type PresetResult =
@@ -15,7 +24,22 @@ export type PresetResult =
 export function checkPreset(source: UncheckedPreset, name: string, seed: number): PresetResult {
   const kind = presetKindOf(source.data);
   if (!kind.ok) return invalidPreset(source, [kind.problem]);
-  return checkPresetAs(kind.kind, source, name, seed);
+  const checked = checkPresetAs(kind.kind, source, name, seed);
+  const foreign = checked.ok ? null : foreignDataProblem(kind.kind.shape, source.data);
+  return foreign === null ? checked : invalidPreset(source, [foreign]);
+}
+
+/** Data with an unknown key, and with neither `title` nor `teaches`, is meant for another program. */
+function foreignDataProblem(shape: v.GenericSchema, data: unknown): Problem | null {
+  if (Array.isArray(data) || ['title', 'teaches'].some((key) => valueAtPath(data, [key]) !== undefined)) return null;
+  const unknown = v
+    .safeParse(shape, data)
+    .issues?.find((issue) => issue.expected === 'never' && issue.path?.length === 1);
+  if (unknown === undefined) return null;
+  const text =
+    'expected a preset of paxos-tui, with keys such as title, teaches and clients, ' +
+    `found the key ${quote(unknown.input)} and no title; for the built-in presets, run "${ownCommand} presets"`;
+  return { path: [], text };
 }
 
 /** Like `checkPreset`, for data whose protocol is known. */

@@ -147,6 +147,21 @@ describe('a mistake is reported in one sentence with its line number', () => {
     expect(await preset(text, ...(f === null ? [] : [`f=${f}`]))).toEqual(refused);
   });
 
+  test.each([
+    '1=127.0.0.1:7001',
+    '1:localhost:7001',
+    'udp://localhost:7001',
+    '"localhost" 7001',
+    'port: 7001',
+    'n1 127.0.0.1',
+  ])('%s, whose form is wrong and not its host', async (line) => {
+    const refusal = {
+      reason: expect.stringMatching(/^config.txt:1: expected a line such as "localhost 10000", found/),
+    };
+    expect(await preset(line)).toMatchObject(refusal);
+    expect(await byHand(line, 1)).toMatchObject(refusal);
+  });
+
   test('a remote host, which needs a key', async () => {
     const text = config.replace('localhost 21001', 'example.org 21001');
     expect(await preset(text)).toEqual({

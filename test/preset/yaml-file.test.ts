@@ -313,3 +313,18 @@ describe('a name that is neither preset nor file', () => {
     });
   });
 });
+
+test.each([
+  ["version: '3'\nservices: { acceptor: { build: . } }", /^[^\n]*:1: expected a preset [^\n]*"version"[^\n]*$/],
+  ['kind: Cluster\nnodes: [{ role: worker }]', /^[^\n]*:1: expected a preset [^\n]*"kind"[^\n]*$/],
+  ['f: 1', /title is missing/],
+  [good.replace('title', 'titel'), /did you mean title/],
+  [`${good}version: 3`, /version: unknown key \(known: /],
+])("another program's YAML is told from a preset with a mistake: %#", async (text, reason) => {
+  const file = path.join(folder, 'other.yml');
+  await writeFile(file, text);
+  expect(await loadPreset(file, { presetsFolder, overrides: [] })).toEqual({
+    ok: false,
+    reason: expect.stringMatching(reason),
+  });
+});

@@ -47,7 +47,8 @@ export function parseReplicasConfig(
     const lineNumber = index + 1;
     const plain = line.replace(/#.*$/, '').trim();
     if (plain === '') continue;
-    const replica = parseReplicaLine(plain);
+    const parsed = parseReplicaLine(plain);
+    const replica = parsed !== null && isHost(parsed.host) ? parsed : null;
     if (replica !== null && lines.length === replicasMax) {
       mistakes.push({ lineNumber, reason: `a file can list at most ${replicasMax} replicas, and this one has more` });
       break;
@@ -70,6 +71,10 @@ export function parseReplicasConfig(
     config: { toleratedFailures: (lines.length - 1) / 2, ports: byId.map(({ port }) => Number(port)), hosts },
   };
 }
+
+/** Whether the word has the form of a host name, or of an address of IPv4 or IPv6. */
+export const isHost = (word: string): boolean =>
+  /^(?:[\p{L}\d_][\p{L}\d_.-]*|\[?(?:[\da-f]*:){2,}[\w.%]*\]?)$/iu.test(word);
 
 const isLocalReplica = ({ host }: ReplicaAddress): boolean => localHosts.includes(host);
 
@@ -102,6 +107,8 @@ function replicaLineMistake(
     const [here, there] = id === null ? ['no id', 'an id'] : ['an id', 'no id'];
     return `this line has ${here}, but line ${first.lineNumber} has ${there}. Give an id on every line, or on no line`;
   }
+  if (!isLocalReplica(replica) && !/^\d+$/.test(port))
+    return `${expectedLineMessage}, found "${port}" in place of a port`;
   if (!isLocalReplica(replica) && remoteHostAdvice !== null) {
     // Report only the first remote host in the file.
     return before.every(isLocalReplica) ? `${remoteHostAdvice}, not "${host}"` : null;

@@ -6,6 +6,7 @@
 import { formatQuantity } from '../../views/words/words.js';
 import { nodesPerRoleMax } from '../shapes/preset-faults.js';
 import type { Mistake } from '../shapes/problem.js';
+import { isHost } from './config-file.js';
 
 /** A line of hosts.txt. `lineNumber` is its number in the file, or in the script that writes the file. */
 export type HostsLine = { readonly text: string; readonly lineNumber: number };
@@ -120,7 +121,7 @@ function addRoleCount(counts: Map<RoleName, number>, next: RoleName, words: read
 
 function addProcess(processes: HostsProcess[], words: readonly string[], lineNumber: number): string | null {
   const [host = '', port = '', kind = '', ...rest] = words;
-  if (words.length < 3 || rest.length > 0 || !['con', 'cli'].includes(kind.toLowerCase())) {
+  if (words.length < 3 || rest.length > 0 || !isHost(host) || !['con', 'cli'].includes(kind.toLowerCase())) {
     const expected = 'a host, a port, and then "con" for a consensus node or "cli" for a client';
     return `expected ${expected}, found "${words.join(' ')}". A valid line is "localhost 10000 con"`;
   }

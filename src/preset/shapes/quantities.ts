@@ -7,7 +7,7 @@
 import * as v from 'valibot';
 import { paces } from '../../faults/pace.js';
 import { quote } from './problem.js';
-import { didYouMean, nearestName } from '../../views/words/nearest.js';
+import { nearestName } from '../../views/words/nearest.js';
 import { durationMsOf, durationPattern, parseDelayRange } from '../../faults/grammar/fault-grammar.js';
 
 /** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
@@ -142,9 +142,10 @@ export function sectionShape<const Entries extends v.ObjectEntries>(entries: Ent
     if (issue.expected === 'never') {
       const section = names.find((name) => hasKey(entries[name], key));
       if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
-      const meant = nearestName(key, names);
-      if (meant !== null) keyMistakes.set(issue, { kind: 'misspelled', meant });
-      return `unknown key${didYouMean(key, names) || ` (known: ${names.join(', ')})`}`;
+      const meant = nearestName(key, names, Math.round(key.length / 3));
+      if (meant === null) return `unknown key (known: ${names.join(', ')})`;
+      keyMistakes.set(issue, { kind: 'misspelled', meant });
+      return `unknown key; did you mean ${meant}?`;
     }
     const entry = entries[key];
     const isMissingKey = issue.input === undefined && entry !== undefined && issue.expected === `"${key}"`;

@@ -1,10 +1,14 @@
 /** Suggests the name that the user probably meant to type. */
 
 /** Returns the candidate that needs the fewest edits, or null if none is similar. */
-export function nearestName(name: string, candidates: readonly string[]): string | null {
+export function nearestName(
+  name: string,
+  candidates: readonly string[],
+  editsMax = Math.floor(name.length / 2),
+): string | null {
   let best: string | null = null;
   // Allow only one edit in a short word. With two edits, even "name" would count as a typo for "pace".
-  let fewest = (name.length <= 4 ? 1 : Math.floor(name.length / 2)) + 1;
+  let fewest = (name.length <= 4 ? 1 : editsMax) + 1;
   for (const candidate of candidates) {
     const edits = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (edits < fewest && edits < candidate.length) {
