@@ -102,6 +102,17 @@ describe('one seed', () => {
     );
   });
 
+  test('of a hosts.txt names the option that gives a value, and no key', async () => {
+    const file = path.join(folder, 'hosts.txt');
+    const nodes = ['con', 'con', 'con', 'cli'].map((kind, index) => `localhost ${20001 + index} ${kind}\n`);
+    writeFileSync(file, `PROPOSERS 1\nACCEPTORS 1\nLEARNERS 1\n${nodes.join('')}`);
+    const { code, stdout, stderr } = await runHere('sim', file);
+    expect(code).toBe(3);
+    expect(stdout + stderr).not.toContain('press');
+    const [, override = ''] = /use --set (\S+)/.exec(stderr) ?? [];
+    expect(await runHere('sim', file, '--set', override)).toMatchObject({ code: 0, stderr: '' });
+  });
+
   test('of a log without a workload gets a default command, and is refused without clients', async () => {
     const file = path.join(folder, 'config.txt');
     writeFileSync(file, 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');

@@ -172,7 +172,7 @@ describe('failures of a seed', () => {
     const idle: Preset = { ...run3, clients: run3.clients.map((client) => ({ ...client, value: null })) };
     const trials = seeds.map((seed) => runWithRandomFaults({ preset: idle, seed, createMachine, onRecord: ignore }));
     expect(trials.filter(({ outcome, verdict }) => outcome.state !== 'held' || verdict.state !== 'holds')).toEqual([]);
-    expect(trials.map(({ stuck }) => stuck)).toContain('no client has a value to submit: press p to propose one');
+    expect(trials.map(({ stuck }) => stuck)).toContain('no client has a value to submit');
   });
 
   test('a second run that differs from the first fails the seed', () => {

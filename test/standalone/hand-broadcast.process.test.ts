@@ -112,7 +112,7 @@ test('the session finds all roles, even an unlisted learner, and learners learn 
   expect([count > 3, early]).toEqual([true, []]);
   expect(await session.request({ type: 'load', client: null, workload: null })).toEqual({
     ok: false,
-    reason: 'the load generator is available only for a replicated log; press p to submit one value',
+    reason: 'the load generator is available only for a replicated log; propose single values instead',
   });
   expect(await session.request({ type: 'kill', node: nodeInGroup('acceptors', 1) })).toEqual({
     ok: false,

@@ -27,6 +27,9 @@ export function shortObstacleText(obstacle: Obstacle): string {
   if (quorumLoss !== null) return `no quorum: ${quorumLoss}`;
   if (obstacle.kind === 'decision-undelivered' || (obstacle.kind === 'no-learner' && obstacle.chosen !== null))
     return `not all can learn it: ${unavailableText(obstacle.unavailable)}`;
+  // Only the dashboard shows the short text, and only it has keys.
+  if (obstacle.kind === 'no-value' && obstacle.unavailable.length === 0)
+    return `${obstacleText(obstacle)}: press p to propose one`;
   if (obstacle.kind === 'network-faults')
     return shortFaultsSentence(obstacle.faults, (node) => obstacle.labels[node] ?? `n${node}`, 'full');
   return obstacle.kind === 'decision-lost' ? allLostText : obstacleText(obstacle);
@@ -83,8 +86,7 @@ const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<K
   'no-winner': () => 'Paxos cannot start until a node wins the election',
   'no-client': () => 'there is no client to submit a value',
   'no-value': ({ unavailable }) =>
-    'no client has a value to submit' +
-    (unavailable.length === 0 ? ': press p to propose one' : `, because ${unavailableText(unavailable)}`),
+    `no client has a value to submit${unavailable.length === 0 ? '' : `, because ${unavailableText(unavailable)}`}`,
   'chosen-unlearned': ({ chosen, cause }) =>
     `no running node has learned the chosen value ${chosen} yet, and ${obstacleText(cause)}`,
   'decision-lost': ({ chosen }) => `some nodes cannot learn the chosen value ${chosen}, because ${allLostText}`,

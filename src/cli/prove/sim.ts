@@ -208,6 +208,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     options,
   );
   for (const warning of idleFaultWarnings(trial.idleFaults ?? [])) printNotice(warning);
+  const missing = mode === 'plain' && trial.outcome.state === 'failed' ? missingWorkloadOf(preset) : null;
+  if (missing !== null) printNotice(`the preset "${preset.name}" ${missing.reason}; ${missing.advice}`);
   printTraceSize(trial, decisionUnitOf(preset.configuration), options);
   const isAsInDashboard = mode === 'plain' && options.small !== true && quirkWords === '';
   if (isAsInDashboard && options.json !== true && process.stdout.isTTY) {

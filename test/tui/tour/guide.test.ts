@@ -79,7 +79,7 @@ test('the header gives no advice that a lecture would refuse', () => {
     verdict: {
       ...facts.verdict,
       obstacle: { kind: 'no-value', unavailable: [] } as const,
-      stuck: 'no client has a value to submit: press p to propose one',
+      stuck: 'no client has a value to submit',
     },
   };
   expect(headlineText({ ...stuck, mayControl: true }, 200)).toContain('propose one');

@@ -27,7 +27,7 @@ export const broadcastView: ProtocolView = {
   clientRequests: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,
-    workloadProblem: 'the load generator is available only for a replicated log; press p to submit one value',
+    workloadProblem: 'the load generator is available only for a replicated log; propose single values instead',
   },
   unsafeWipeReason: (cluster, node) =>
     cluster.nodes.get(node)?.roles.includes('acceptor') === true && couldStartSecondBroadcast(cluster, node)

@@ -53,7 +53,7 @@ export const ownView: ProtocolView = {
   clientRequests: {
     ...plainView.clientRequests,
     findProblem: problemOfRequest,
-    workloadProblem: 'the client of your protocol generates no load; press p to send one request',
+    workloadProblem: 'the client of your protocol generates no load; propose single requests instead',
   },
   markOf,
 };

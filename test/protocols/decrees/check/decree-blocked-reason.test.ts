@@ -95,7 +95,7 @@ describe('why nothing is decided', () => {
 
   test('no client has a value', () => {
     const preset = presetOf(small, { clients: [{ node: c6, value: null, proposerIndex: 0, afterMs: 0 }] });
-    expect(stuck(started(preset))).toBe('no client has a value to submit: press p to propose one');
+    expect(stuck(started(preset))).toBe('no client has a value to submit');
     expect(stuck(started(preset).exits(c6))).toBe('no client has a value to submit, because c6 is down');
     expect(stuck(started())).toBeNull(); // Its client is about to submit a value.
   });
