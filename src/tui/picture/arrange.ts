@@ -158,8 +158,13 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number, { verbWi
   const spare = room - left - leftWire - rightWire - right - cells;
   // What rounding has left goes to the wires that carry the most. A terminal that is wider than all parts has margins.
   const wiresAt = (at: number) => ({ left: parts[1]?.[at] ?? 0, right: parts[2]?.[at] ?? 0 });
+  // Clients take from their own wire, but not from the labels between the other nodes.
+  const isForClients = columns.every((column) =>
+    groups[column].every(({ isMinor, wantedWidth }) => isMinor || wantedWidth === undefined),
+  );
+  const needed = isForClients ? { ...wiresAt(log === 'beside' ? 1 : 2), right: wiresAt(2).right } : wiresAt(1);
   const withWideCards = (widths: Widths): Widths =>
-    widened(widened(widths, groups, { needed: wiresAt(2) }), groups, { needed: wiresAt(1), textMax: firstFieldsWidth });
+    widened(widened(widths, groups, { needed: wiresAt(2) }), groups, { needed, textMax: firstFieldsWidth });
   if (share >= 1) return withWideCards({ margin: cells > 0 ? 0 : spare >> 1, left, leftWire, rightWire, right });
   const yielded = (card: number, wire: number): number =>
     Math.max(0, Math.min(verbWire - wire, card - yieldingCardMin));

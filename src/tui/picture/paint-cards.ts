@@ -1,7 +1,8 @@
 /** Draws a card: in a frame, as a line, or as a cell. */
+import { printable } from '../../views/words/printable.js';
 import { secondsLeft } from '../../views/cluster/waits.js';
 import type { LookName } from '../terminal/look.js';
-import { alignLeft, truncate, widthOf } from '../terminal/width.js';
+import { alignLeft, truncate, widthOf, wrapText } from '../terminal/width.js';
 import type { CardPlace } from './arrange.js';
 import { type Grid, spansWidth } from './grid.js';
 import { type Card, type CardRow, type Span, span } from './model.js';
@@ -64,14 +65,15 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
       ? fittingFootnote(card.footnote ?? [], lowerRoom, values)
       : edgeSpans(lowerRows, lowerRoom, values);
   if (lowerWord !== null) putInEdge([lowerWord], y + height - 1, 'right');
-  putInEdge(stale(lower), y + height - 1, 'left');
+  const wrapped = lower.length === 0 ? wrappedAnswer(rows[height - 3], width - 4, lowerRoom) : null;
+  putInEdge(stale(wrapped?.rest ?? lower), y + height - 1, 'left');
 
   const labelWidth =
     rows.length === 1 ? 0 : Math.max(...rows.map((row) => (row.type === 'timer' ? 0 : widthOf(row.label))));
   for (let index = 0; index < height - 2; index++) {
     grid.put(x, y + 1 + index, upright, look);
     grid.put(x + width - 1, y + 1 + index, upright, look);
-    const row = rows[index];
+    const row = wrapped !== null && index === height - 3 ? wrapped.row : rows[index];
     if (row === undefined) continue;
     const end = grid.putSpans(x + 2, y + 1 + index, stale(rowSpans(row, labelWidth, width - 4, values)), width - 4);
     if (height > 3 || card.aside?.type !== 'meter') continue;
@@ -79,6 +81,23 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
     const dots = meterDots(card.aside, room);
     if (spansWidth(dots) <= room) grid.putSpans(x + width - 2 - spansWidth(dots), y + 1, stale(dots), room);
   }
+}
+
+/** An answer that is too long for a card's last row goes on in the lower edge, if it is whole then. */
+function wrappedAnswer(
+  row: CardRow | undefined,
+  rowWidth: number,
+  edgeWidth: number,
+): { readonly row: CardRow; readonly rest: readonly Span[] } | null {
+  if (row?.type !== 'text' || row.spans[0]?.about !== 'answer') return null;
+  const [answer] = row.spans;
+  if (answer.text.length > rowWidth + edgeWidth) return null;
+  const whole = printable(answer.text);
+  const [first = ''] = wrapText(whole, Math.max(1, rowWidth - widthOf(row.label) - 1));
+  const rest = whole.slice(first.length + 1);
+  // Half of a number would be read as a whole one.
+  if (whole[first.length] !== ' ' || widthOf(rest) > edgeWidth) return null;
+  return { row: { ...row, spans: [span(first, answer.look)] }, rest: [span(rest, answer.look)] };
 }
 
 const pendingSpan = ({ pendingWord }: Card, room: number): Span | null =>
@@ -109,7 +128,9 @@ function fittingFootnote(spans: readonly Span[], room: number, values: ValuesInS
   const entries = spans.filter(({ isValue }) => isValue);
   for (let count = entries.length; count > 0 && room >= 8; count--) {
     const shown = entries.slice(0, count).flatMap((entry, index) => (index === 0 ? [entry] : [span(' '), entry]));
-    const more = count < entries.length ? [span(` +${entries.length - count}`, 'dim')] : [];
+    const counted = `, ${entries.length - count} more`;
+    const mark = spansWidth(shown) + counted.length <= room ? counted : ', …';
+    const more = count < entries.length ? [span(mark, 'dim')] : [];
     if (count === 1 || spansWidth([...shown, ...more]) <= room)
       return [...values.fit(shown, room - spansWidth(more)), ...more];
   }

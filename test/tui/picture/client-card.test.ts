@@ -3,6 +3,7 @@ import { noFault } from '../../../src/faults/settings.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { pictureOf } from '../../../src/protocols/pictures.js';
 import { factsOf, feedOf } from '../scene.js';
+import { paintedOf, textOf } from './painted.js';
 import { recordsOf } from './runs.js';
 
 test("a client's card pairs its last request with its own answer, not with a later one", async () => {
@@ -21,4 +22,14 @@ test("a client's card pairs its last request with its own answer, not with a lat
   expect(answers.map(({ sequence }) => sequence)).toEqual([2, 1]);
   const cards = pictureOf(factsOf(feedOf(records))).groups.flatMap((group) => group.cards);
   expect(cards.find(({ node }) => node === client)?.brief.text).toBe('(none)');
+});
+
+test("at 160 columns, a bank's refusal is whole, and hidden accounts do not read as a sum", async () => {
+  const lanes = '[[open alice, open bob, deposit alice 70, deposit bob 30, transfer alice bob 99]]';
+  const overrides = [`clients=[{lanes: ${lanes}}]`, 'faults=[]', 'loss=0'];
+  const facts = factsOf(feedOf(await recordsOf('bank', { untilMs: 20_000, overrides })));
+  const text = textOf(paintedOf(facts, 158, 22));
+  expect(text).toMatch(/│ got no: alice has +│.*\n╰ only 70 ─+╯/);
+  expect(text).toContain('alice=70 bob=30, …');
+  expect(textOf(paintedOf(facts, 200, 22))).toMatch(/bob=30, 1 more/);
 });
