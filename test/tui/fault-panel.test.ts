@@ -255,7 +255,7 @@ describe('held messages', () => {
     expect(run.notice).toBe('Released: prepare 1.p0 from p0 to a3.');
   });
 
-  test('x drops a message, d duplicates it, and a delivers all', () => {
+  test('x drops a message, d duplicates it, and a delivers all that are not dropped', () => {
     const { run, keys } = heldRun();
     run.press('h', 'd', 'x');
     expect(run.requests.slice(1)).toEqual([
@@ -263,10 +263,7 @@ describe('held messages', () => {
       { type: 'held', node: a2, message: keys[0], how: 'drop' },
     ]);
     run.press('a');
-    expect(run.requests.slice(3).map((request) => request.type === 'held' && request.how)).toEqual([
-      'deliver',
-      'deliver',
-    ]);
+    expect(run.requests.slice(3).map((request) => request.type === 'held' && request.how)).toEqual(['deliver']);
   });
 
   test('a lost message leaves the list, and an empty list says how to hold messages', () => {

@@ -45,6 +45,14 @@ describe('H', () => {
     expect(run.notice).toBe(nothingToHeal);
   });
 
+  test.each(['H H', 'h a a H', 'h enter H H', 'h x a H'])('releases each copy once, after %s', (keys) => {
+    const run = new FaultyRun().command('hold prepare');
+    for (const step of [1, 1, 2]) run.fate(a3, { from: p0, incarnation: 1, step, part: 0 }, 'held');
+    run.recordsAreLate = true;
+    const { requests } = run.press(...keys.split(' '));
+    expect(requests.flatMap((request) => (request.type === 'held' ? request.message.step : []))).toEqual([1, 1, 2]);
+  });
+
   test.each([80, 160])('is in a footer of %i columns only while a fault is in force', (columns) => {
     const run = new FaultyRun();
     const footer = () => footerRows({ ...run.state, columns, notice: null }, run.facts).join('\n');
@@ -110,7 +118,18 @@ describe('in a simulation, H', () => {
     await run.command('kill r1');
     expect(run.store.facts.heldMessages).not.toEqual([]);
     await run.type('H');
-    expect(run.notice()).toMatch(/^All faults have ended: .*restarted r1/);
+    expect(run.notice()).toBe('All faults have ended: restarted r1.');
+  });
+
+  test('releases the messages whose release was refused', async () => {
+    const run = await openRun('replicas', 1, ['pace=full']);
+    await run.pass(2_000);
+    await run.command('hold all -> r2');
+    await run.pass(300);
+    for (const text of ['pause r2', 'release']) await run.command(text);
+    const { length } = run.store.facts.heldMessages;
+    await run.type('H');
+    expect(run.notice()).toContain(`released ${length} messages`);
   });
 
   test("leaves a late node and the preset's later faults alone", async () => {

@@ -125,7 +125,7 @@ export const faultKeys: readonly KeySection[] = [
         keys: 'a',
         hint: 'release all',
         label: 'release all held messages',
-        effect: (state, facts) => transitionTo(state, deliverHeldMessages(facts)),
+        effect: (state, facts) => transitionTo(state, deliverHeldMessages(state, facts)),
         whyUnavailable: mayReleaseMessages,
       },
       showFaultsKey,
@@ -204,7 +204,7 @@ function removeChosenFault(state: State, facts: RunFacts): Transition {
     case 'halted':
       return reviveNode(state, facts, expectedNode(state, facts, item.node.node) ?? item.node);
     case 'still-held':
-      return transitionTo(state, deliverHeldMessages(facts));
+      return transitionTo(state, deliverHeldMessages(state, facts));
     default:
       return transitionTo(state);
   }

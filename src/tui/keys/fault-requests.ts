@@ -336,7 +336,7 @@ export function parseFaultCommand(
     case 'release':
       return facts.heldMessages.length === 0
         ? requestRejected('Nothing is held.')
-        : parsedCommands(deliverHeldMessages(facts));
+        : parsedCommands(deliverHeldMessages(state, facts));
     case 'mend':
     case 'end-faults':
       return endNetworkFaults(action, state, facts);

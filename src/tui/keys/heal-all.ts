@@ -6,7 +6,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { heldMessageRequest } from '../screens/fault-panel.js';
 import type { RunFacts } from '../state/facts.js';
 import { currentNodeFault, isDead, nodeFaultsInForce } from '../state/faults-in-force.js';
-import { expectedNetworkFaults, expectedNodes } from '../state/pending-requests.js';
+import { expectedHeldMessages, expectedNetworkFaults, expectedNodes } from '../state/pending-requests.js';
 import {
   askQuestion,
   currentListPage,
@@ -59,7 +59,7 @@ function repairsOf(state: State, facts: RunFacts): readonly Repair[] {
   const paused = nodes.filter(({ processState }) => processState === 'paused');
   const dead = nodes.filter(isDead);
   // Held messages are lost with their receiver's process.
-  const held = facts.heldMessages.filter((copy) => !dead.some(({ node }) => node === copy.node));
+  const held = expectedHeldMessages(state, facts).filter((copy) => !dead.some(({ node }) => node === copy.node));
   const forgets = facts.cluster.preset?.storage === 'memory' ? ' without memory' : '';
   const repairs: readonly Repair[] = [
     {

@@ -18,6 +18,7 @@ import { nodeFaultPanelLines } from '../../faults/grammar/node-fault-kinds.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { clockText, runningMsBetween } from '../state/clock.js';
 import { isHostedRun, nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
+import { expectedHeldMessages } from '../state/pending-requests.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
 import { currentListPage, type ListPage, type State, type ScreenCommand } from '../state/state.js';
@@ -366,9 +367,12 @@ export function releaseHeldMessage(
   return { type: 'request', request: heldMessageRequest(copy, how), doneText: done[how] };
 }
 
-export function deliverHeldMessages(facts: RunFacts): ScreenCommand {
-  const requests = facts.heldMessages.map((copy) => heldMessageRequest(copy, 'deliver'));
-  const doneText = `Released ${formatQuantity(requests.length, 'held message')}.`;
+export function deliverHeldMessages(state: State, facts: RunFacts): ScreenCommand {
+  const requests = expectedHeldMessages(state, facts).map((copy) => heldMessageRequest(copy, 'deliver'));
+  const doneText =
+    requests.length === 0
+      ? 'All held messages are released already.'
+      : `Released ${formatQuantity(requests.length, 'held message')}.`;
   return { type: 'requests', requests, doneText };
 }
 

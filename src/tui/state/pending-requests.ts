@@ -7,6 +7,7 @@
 import { isEqual, type NetworkFaults } from '../../faults/grammar/fault.js';
 import { faultsAfter, isNetworkChange } from '../../faults/grammar/network-change.js';
 import { faultsAfterExit, withNodeFault } from '../../faults/grammar/node-fault-kinds.js';
+import { isSameMessageKey } from '../../faults/held-messages.js';
 import type { PaceName } from '../../faults/pace.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
@@ -84,6 +85,25 @@ export function isPauseExpected(state: State, facts: RunFacts): boolean {
   return newest === undefined ? facts.cluster.isPaused : newest.request.type === 'pause-cluster';
 }
 
+/** A released message is listed as held until its receiver reports the step, which a slow disk delays at will. */
+export function expectedHeldMessages({ releases }: State, { heldMessages }: RunFacts): RunFacts['heldMessages'] {
+  const released = new Set(releases.map(({ copyId }) => copyId));
+  return heldMessages.filter(({ id }) => !released.has(id));
+}
+
+/** Of equal copies, a request takes the oldest, as its record will. */
+function releasesAfter(sent: readonly SessionRequest[], state: State, facts: RunFacts): State['releases'] {
+  const requests = sent.filter((request) => request.type === 'held').filter(({ how }) => how !== 'duplicate');
+  if (requests.length === 0) return state.releases;
+  const listed = new Set(facts.heldMessages.map(({ id }) => id));
+  const held = [...expectedHeldMessages(state, facts)];
+  const added = requests.flatMap((request) => {
+    const index = held.findIndex(({ node, key }) => node === request.node && isSameMessageKey(key, request.message));
+    return index < 0 ? [] : held.splice(index, 1).map(({ id }) => ({ copyId: id, request }));
+  });
+  return [...state.releases.filter(({ copyId }) => listed.has(copyId)), ...added];
+}
+
 /** Notes the requests in `commands`, and forgets those that the trace shows. */
 export function withPendingRequests(state: State, commands: readonly ScreenCommand[], facts: RunFacts): State {
   // A request leaves the steps of `--steps` for another trace.
@@ -100,13 +120,15 @@ export function withPendingRequests(state: State, commands: readonly ScreenComma
       entries.push({ request, node, topic, expiresAtMs: state.nowMs + pendingMaxMs });
     }
   }
-  return { ...state, pending: entries.length === 0 ? null : { entries, checkedEvents: facts.events.total } };
+  const pending = entries.length === 0 ? null : { entries, checkedEvents: facts.events.total };
+  return { ...state, pending, releases: releasesAfter(sent, state, facts) };
 }
 
 export function withoutRequests(state: State, refused: readonly SessionRequest[]): State {
-  if (state.pending === null) return state;
+  const releases = state.releases.filter(({ request }) => !refused.includes(request));
+  if (state.pending === null) return { ...state, releases };
   const entries = state.pending.entries.filter(({ request }) => !refused.includes(request));
-  return { ...state, pending: { ...state.pending, entries } };
+  return { ...state, releases, pending: { ...state.pending, entries } };
 }
 
 function requestsOf(command: ScreenCommand): readonly SessionRequest[] {
