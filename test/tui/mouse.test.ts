@@ -17,9 +17,10 @@ import { factsOf, feedAt, footerRows, widthOf, framedScreenOf, listRows, press, 
 const feed = await feedAt('run3', 20_000, [{ atMs: 12_000, request: { type: 'kill', node: nodeId(3) } }]);
 const facts = factsOf(feed);
 
-function click(state: State, text: string | RegExp): Transition {
+function click(state: State, text: string | RegExp, run = feed): Transition {
+  const facts = factsOf(run);
   const isListAlone = currentListPage(state) !== null && pageFrameOf(state) === null;
-  const shown = isListAlone ? listRows(state, facts) : framedScreenOf(state, feed, facts);
+  const shown = isListAlone ? listRows(state, facts) : framedScreenOf(state, run, facts);
   const screen = [...Array<string>(state.tourRows).fill(''), ...shown];
   const columns = screen.map((row) => stripVTControlCharacters(row).search(text));
   const row = columns.findIndex((column) => column >= 0);
@@ -169,6 +170,10 @@ describe('without a keyboard at 80x24, with a dead node', () => {
     expect(click(opened, 'P home')).toEqual(press(opened, facts, 'P'));
   });
 
+  test('the faults can be opened', () => {
+    expect(click(state, 'B faults').state.overlay?.type).toBe('faults');
+  });
+
   test('the cluster can be paused', () => {
     expect(click(state, 'Z pause').commands).toMatchObject([{ request: { type: 'pause-cluster' } }]);
   });
@@ -188,4 +193,12 @@ test('a page over a row keeps the styles beside it, and blanks half of a wide ch
   const [row = ''] = withOverlay(['a\u001b[31m한b한c\u001b[39m'], { rows: ['###'], top: 0, left: 2, width: 3 });
   expect(stripVTControlCharacters(row)).toBe('a ### c');
   expect(row).toContain('\u001b[0m###\u001b[31m c');
+});
+
+test.each([60, 160])('a hint of the header presses its key at %i columns', async (columns) => {
+  const lossy = await feedAt('run3', 3_000, [{ atMs: 1_000, request: { type: 'loss', node: null, lossRatio: 0.1 } }]);
+  const state = stateAt(columns, 24, { isMouseEnabled: true });
+  expect(click(state, /(?<=B)\)/, lossy).state.overlay?.type).toBe('faults');
+  expect(click(state, /(?<=B\)) /, lossy).state).toEqual(state);
+  expect(click(state, 'SAFE', lossy).state).toEqual(state);
 });

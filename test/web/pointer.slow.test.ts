@@ -13,6 +13,8 @@ const devices = {
   laptop: { width: 1366, height: 768, isTouched: false },
   'small window': { width: 890, height: 545, isTouched: false },
   tablet: { width: 820, height: 1180, isTouched: true },
+  phone: { width: 390, height: 750, isTouched: true },
+  'turned phone': { width: 750, height: 390, isTouched: true },
 };
 
 describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('in Chromium', () => {
@@ -80,6 +82,29 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       await page.see(homeText);
     },
   );
+
+  test.each(['small window', 'tablet'] as const)(
+    'clicks lead from the preview to a partition on a %s',
+    async (device) => {
+      await use(device);
+      await page.load('', homeText);
+      await page.click('Try this');
+      await page.see(/DECIDED[\s\S]*P home/);
+      await page.click('B faults', 'Messages between groups');
+      await page.click(/[›>] partition/, '[ok]');
+      await page.see('1 of 3 voters, no quorum');
+      await page.click(/\((press )?B\)/);
+      await page.see('Faults to add');
+    },
+  );
+
+  test('only an upright phone is told that it is too narrow', async () => {
+    await page.load('', homeText);
+    for (const device of ['phone', 'turned phone', 'tablet', 'small window'] as const) {
+      await use(device);
+      await browser.until(`document.body.innerText.includes('Turn your phone') === ${device === 'phone'}`);
+    }
+  });
 
   test('only an answer answers a question', async () => {
     await use('small window');

@@ -23,6 +23,7 @@ import {
 } from '../state/state.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
+import { isAtControls, usualRankMax } from './footer-keys.js';
 import { healAll, mayHealAll } from './heal-all.js';
 import { restartOrAsk, resumeNode } from './node-keys.js';
 import { isDead } from '../state/faults-in-force.js';
@@ -49,7 +50,8 @@ const faultPrompt = promptInPresent(addOrChangeFault, mayControl);
 
 const showFaultsKey: KeyRow = {
   keys: 'B',
-  rank: 10,
+  // The mouse has no other way to a partition.
+  rank: (state, facts) => (state.isMouseEnabled && isAtControls(state, facts) ? usualRankMax : 10),
   hint: 'faults',
   label: 'list the faults that are in force (such as message loss), and add new faults',
   effect: openList('faults'),

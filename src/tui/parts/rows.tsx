@@ -56,6 +56,8 @@ export const Row = memo(function Row({ text }: { readonly text: string }) {
 export type Segment = {
   readonly text: string;
   readonly look: Look;
+  /** The key that the text names. In the header, a click presses it. */
+  readonly key?: string;
 };
 
 /**

@@ -98,7 +98,9 @@ export function homeItemAt(
   { row, column }: Cell,
 ): HomeRow | { readonly type: 'tab'; readonly tab: HomeTab } | { readonly type: 'key'; readonly name: string } | null {
   const layout = homeLayoutOf(home, size);
-  if (column >= layout.list.columns || home.startPanel !== null) return null;
+  if (row < layout.headRows || home.startPanel !== null) return null;
+  const isOnPreview = column >= layout.list.columns || row >= layout.headRows + layout.list.rows;
+  if (isOnPreview) return homeRows(home)[home.chosenIndex] ?? null;
   if (row === layout.headRows) {
     if (isSearching(home)) return { type: 'key', name: 'esc' };
     // The tabs follow the frame's corner, and each has a blank or a bracket on both sides.

@@ -105,6 +105,12 @@ describe('the screen', () => {
     expect(at('╰')).toBeNull();
   });
 
+  test.each([60, 100])('a click on the preview is one on its entry, at %i columns', (columns) => {
+    const at = (row: number) => homeItemAt(home, { columns, rows: 27 }, { row, column: 55 });
+    expect(at(22)).toMatchObject({ entry: chosenEntry(home) });
+    expect(at(0)).toBeNull();
+  });
+
   test('details that do not fit end with an ellipsis, above the command for a shell', () => {
     const long = withTab(createHome([{ ...recording, teaches: ['Three proposers. '.repeat(200)] }]), 'Recordings');
     for (const columns of [80, 160])
