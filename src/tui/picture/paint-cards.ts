@@ -91,7 +91,8 @@ function wrappedAnswer(
 ): { readonly row: CardRow; readonly rest: readonly Span[] } | null {
   if (row?.type !== 'text' || row.spans[0]?.about !== 'answer') return null;
   const [answer] = row.spans;
-  if (answer.text.length > rowWidth + edgeWidth) return null;
+  // `ValuesInSight` marks a wrong answer, and needs it in one piece.
+  if (answer.isWrong === true || answer.text.length > rowWidth + edgeWidth) return null;
   const whole = printable(answer.text);
   const [first = ''] = wrapText(whole, Math.max(1, rowWidth - widthOf(row.label) - 1));
   const rest = whole.slice(first.length + 1);

@@ -63,7 +63,10 @@ function readValues({ picture, arrangement, rows }: Painted): readonly (readonly
       const value = row.type === 'text' && row.label !== '' ? row.spans[0] : undefined;
       const pattern = new RegExp(` (?:${row.label}${row.label === 'decided' ? '|✓' : ''}) +(.+?)(?: in \\S+)? *[│┃]?$`);
       const text = lines.map((line) => pattern.exec(line)?.[1]).find((each) => each !== undefined);
-      if (value?.isValue === true && text !== undefined) pairs.push([text, value.text]);
+      // An answer may go on in the lower edge.
+      const [, rest = ''] = (row.label === 'got' && /^[╰┗]( .+?) [─━╯┛]/.exec(lines.at(-1) ?? '')) || [];
+      if (value?.isValue === true && text !== undefined)
+        pairs.push([text + rest === value.text ? value.text : text, value.text]);
     }
   }
   return pairs;

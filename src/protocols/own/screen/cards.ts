@@ -8,7 +8,6 @@ import {
   nodesWithRole,
   nothing,
   textRow,
-  withTopic,
   timerRow,
 } from '../../../tui/picture/cards.js';
 import { loadCaptions } from '../../../tui/picture/load-caption.js';
@@ -159,7 +158,7 @@ function clientContent({ node, client }: NodeView, facts: RunFacts): CardContent
   const request = briefValueText(client?.lastOperation ?? '');
   const result = briefValueText(client?.lastResult ?? '');
   if (result === '') return givenUpContent(span(request));
-  const answer = withTopic('answer', span(result, 'good'));
+  const answer = span(result, 'good');
   const summary = textRow('', span(`${request}: `, 'dim'), answer);
   return { rows: [textRow('', span(request)), textRow('got', answer)], summary, brief: answer };
 }
