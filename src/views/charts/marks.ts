@@ -95,6 +95,12 @@ function nodesName(nodes: ReadonlySet<NodeId>, configuration: ClusterLayout): st
 
 /** `who` stands for the change's node. */
 function phraseOf(change: RunChange, who: string, configuration: ClusterLayout): string {
+  if (change.isLasting !== true) return eventPhrase(change, who, configuration);
+  if (change.type === 'down') return `${who} still ${endsProcess(change) ? 'down' : 'paused'}`;
+  return `still ${eventPhrase(change, who, configuration)}`;
+}
+
+function eventPhrase(change: RunChange, who: string, configuration: ClusterLayout): string {
   const listed = (faults: readonly Fault[]): string =>
     faults.map((each) => faultCommandText(each, namedNodesIn(configuration))).join(', ');
   switch (change.type) {

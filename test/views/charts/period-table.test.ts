@@ -37,7 +37,7 @@ describe('rows', () => {
     [
       'faults before the first answer belong to the start, and those that last name the next row',
       [loss(100, 0.2), kill(200, 1), restart(300, 1)],
-      ['start, loss 20%, r1 killed, r1 restarted', 'loss 20%'],
+      ['start, loss 20%, r1 killed, r1 restarted', 'still loss 20%'],
     ],
     [
       'faults within a second of the first share a row',
@@ -74,6 +74,7 @@ describe('rows', () => {
       [pace(2_000, 'fast'), pace(2_100, 'full')],
       ['start', 'no fault', 'pace full'],
     ],
+    ['a kill during the start is not told twice', [kill(1, 1)], ['start, r1 killed', 'r1 still down']],
     [
       'the shutdown is no fault',
       [processEvent(2_000, 0, { type: 'ending', how: 'stop', isShutdown: true }), kill(2_001, 1)],
