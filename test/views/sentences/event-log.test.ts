@@ -106,13 +106,13 @@ describe('the election', () => {
       'p0 sends its id (an "election token") to p1. The election only picks the node that hands out the roles',
       "p1 does not forward p0's election token: the highest id wins the election, and p1 has a higher id than p0",
       'p1 tells p0 that the election token has arrived',
-      'p1 has the highest id of all reachable nodes, so it wins the startup election. ' +
+      'p1 has the highest id of all reachable nodes but the clients, so it wins the startup election. ' +
         'The winner only hands out the roles',
       'p1 assigns roles to p0',
     ]);
     expect(logOf(script.records).slice(1)).toEqual([
       "p0 forwards l5's election token to p1",
-      'p1 has the highest id of all reachable nodes, so it wins the startup election. ' +
+      'p1 has the highest id of all reachable nodes but the clients, so it wins the startup election. ' +
         'The winner only hands out the roles',
       'p1 assigns roles to p0',
     ]);

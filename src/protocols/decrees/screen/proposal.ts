@@ -24,9 +24,13 @@ const proposersOf = (facts: RunFacts) => nodesOf(facts).filter((node) => node.ro
 export const proposalPrompt = (state: State, facts: RunFacts): string =>
   `Propose for decree ${expectedDecree(state, facts) + (isDecreeSettled(state, facts) ? 1 : 0)}:`;
 
-export function proposalHint(_text: string, state: State, facts: RunFacts): string {
+function proposerHint(facts: RunFacts): string {
   const labels = proposersOf(facts).map((node) => node.label);
-  const pick = labels.length > 1 ? ` "99 ${labels.at(-1)}" picks the proposer.` : '';
+  return labels.length > 1 ? ` "99 ${labels.at(-1)}" picks the proposer.` : '';
+}
+
+export function proposalHint(_text: string, state: State, facts: RunFacts): string {
+  const pick = proposerHint(facts);
   if (!isDecreeSettled(state, facts))
     return `Type a value, such as 99. It competes with the clients' other values.${pick}`;
   const { decree } = facts.cluster;

@@ -18,6 +18,7 @@ export class DecreeNarrator implements Narrator {
     private readonly submissions = new PendingSubmissions(),
     private decree = 0,
     private readonly mentions = new Set<string>(),
+    private hasPaxosBegun = false,
   ) {}
 
   fork(): Narrator {
@@ -27,6 +28,7 @@ export class DecreeNarrator implements Narrator {
       this.submissions.fork(),
       this.decree,
       new Set(this.mentions),
+      this.hasPaxosBegun,
     );
   }
 
@@ -49,7 +51,9 @@ export class DecreeNarrator implements Narrator {
       clients: layout.clients,
       isFirstMention: (key) => this.#isFirstMention(`${record.node} ${record.incarnation} ${key}`),
       currentDecree: this.decree,
+      hasPaxosBegun: this.hasPaxosBegun,
     });
+    this.hasPaxosBegun ||= record.effects.some(({ type }) => type === 'submit');
     // These come after the sentences. Otherwise a node's first vote would be on record, and be described as a resend.
     submissions.fold(record);
     votes.recordSentVotes(record);

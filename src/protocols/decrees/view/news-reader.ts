@@ -40,7 +40,8 @@ export class DecreeNewsReader implements NewsReader {
 
   changeOfEffect(effect: Effect, record: StepRecord, cluster: NewsCluster): Change | null {
     const { node } = record;
-    this.isElectionOver ||= effect.type === 'started';
+    // A typed value does not wait for the election, which is no news from then on.
+    this.isElectionOver ||= effect.type === 'started' || effect.type === 'submit';
     if (this.isElectionOver && isElectionEffect(effect)) return null;
     switch (effect.type) {
       case 'send':

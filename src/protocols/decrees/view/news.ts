@@ -30,7 +30,7 @@ export const decreeNews: ProtocolNews = {
   words: {
     ...plainNews.words,
     elects: () => ['the nodes elect one of them to hand out the roles'],
-    elected: (_, { node }) => [`${node} has the highest id, so it hands out the roles`],
+    elected: (_, { node }) => [`${node} wins the startup election, so it hands out the roles`],
     receives: receivesPhrase,
     submits: submitsPhrase,
     prepares: (change, telling) => rivalsPhrase(telling) ?? preparesPhrase(change, telling),
