@@ -9,7 +9,7 @@ import {
   decreeOutcome,
   type TypedOutcome,
 } from './cluster/outcome.js';
-import { type Awaited, plainAwaited } from './cluster/awaited.js';
+import { type Awaited, plainAwaited, type Prospects } from './cluster/awaited.js';
 import type { ClientRequest } from './requests/request.js';
 import { type DiagramWords, plainDiagramWords } from './diagram/diagram-words.js';
 import type { Effect, Timer } from '../paxos/effect.js';
@@ -44,6 +44,8 @@ export type ProtocolView = {
   typedOutcome?(run: ShownRun): TypedOutcome | null;
   /** What a request without an answer waits for. `request` is null if the trace has only counts. */
   awaited(request: ClientRequest | null, run: DecidingRun): Awaited;
+  /** Absent if we do not know which messages the protocol needs. */
+  readonly prospects?: Prospects;
   /** Whether to count the messages and the time that each request costs. */
   readonly measuresCost?: boolean;
   /** Makes the text of a request readable, if that takes more than for an operation of a log. */

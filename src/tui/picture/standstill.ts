@@ -1,31 +1,48 @@
-/** The badges of a cluster that gets nowhere: BLOCKED while a request waits, and NO QUORUM while none does. */
+/** The badges of a cluster that gets nowhere: BLOCKED if a request needs a repair, and NO QUORUM while none waits. */
+import { protocolViews } from '../../protocols/views.js';
+import { linksOf } from '../../views/cluster/links.js';
+import type { ClientRequest } from '../../views/requests/request.js';
 import { obstacleCause, quorumLossText } from '../../checker/blocked/obstacle-text.js';
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
 import { protocolLayouts } from '../../protocols/layouts.js';
-import type { DecisionState } from '../../views/cluster/outcome.js';
-import { hasFaults } from '../../views/trace/news.js';
+import type { DecidingRun, DecisionState } from '../../views/cluster/outcome.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { waitingRequests } from './waiting.js';
 
 /** Returns the badge that takes the place of `state`, or null if `state` stays. */
-export function standstillState(obstacle: Obstacle, state: DecisionState, cluster: ClusterView): DecisionState | null {
+export function standstillState(obstacle: Obstacle, state: DecisionState, run: DecidingRun): DecisionState | null {
+  const { cluster } = run;
   const cause = obstacleCause(obstacle);
   const isDecree = protocolLayouts[cluster.protocol].unit === 'decree';
   if (state.kind === 'wrong' || (isDecree && state.kind === 'decided') || isOrdinary(cause, cluster)) return null;
-  const request = isDecree ? waitingValue(cluster) : (waitingRequests(cluster)?.text ?? null);
-  if (request !== null) return { kind: 'blocked', word: 'BLOCKED', values: [request] };
-  if (quorumLossText(cause) !== null || cause.kind === 'all-lost')
-    return { kind: 'no-quorum', word: 'NO QUORUM', values: [] };
-  // A broadcast without a proposer has its quorum, and still cannot decide. It keeps its count, but not in green.
-  return cause.kind === 'no-broadcast-proposer' ? { ...state, kind: 'open' } : null;
+  const waiting = waitingRequests(cluster);
+  const text = isDecree ? waitingValue(cluster) : (waiting?.text ?? null);
+  if (text !== null && needsRepair(cause, waiting?.isNamed === true ? waiting.request : null, run))
+    return { kind: 'blocked', word: 'BLOCKED', values: [text] };
+  const lacksQuorum = quorumLossText(cause) !== null || cause.kind === 'all-lost';
+  if (lacksQuorum && text === null) return { kind: 'no-quorum', word: 'NO QUORUM', values: [] };
+  // A cluster that can decide nothing new keeps its state, but not in green.
+  return lacksQuorum || cause.kind === 'no-broadcast-proposer' ? { ...state, kind: 'open' } : null;
+}
+
+/** An obstacle of the cluster need not be in the way of this request. Null stands for all that wait. */
+function needsRepair(obstacle: Obstacle, request: ClientRequest | null, run: DecidingRun): boolean {
+  const { cluster } = run;
+  const links = linksOf(cluster);
+  if (obstacle.kind === 'stall' || obstacle.kind === 'lying-disk') return true;
+  if (obstacle.kind === 'change-delayed' && obstacle.change === request?.text) {
+    const silent = [...cluster.nodes.values()].filter(({ label }) => obstacle.silent.includes(label));
+    return silent.every(({ node, label }) => !links.runs(node) || obstacle.cutOff?.nodes.includes(label));
+  }
+  return protocolViews[cluster.protocol].prospects?.mayAnswer(request, run, links) !== true;
 }
 
 /** A cluster without any fault also meets some obstacles: its nodes start one by one, and its proposers compete. */
-function isOrdinary(obstacle: Obstacle, { nodes, faultSettings }: ClusterView): boolean {
+function isOrdinary(obstacle: Obstacle, { nodes }: ClusterView): boolean {
   const isWhole = ![...nodes.values()].some(hasDroppedOut);
   switch (obstacle.kind) {
     case 'duel':
-      return isWhole && !hasFaults(faultSettings);
+      return true;
     case 'bootstrap':
       return isWhole && obstacle.cutOff === null;
     case 'members-unknown':

@@ -1,14 +1,15 @@
 /** Says what a request waits for: how far it has come, and the faults of the nodes and links that it needs. */
+import { hasFaults } from '../../views/trace/news.js';
 import { getOrAdd } from '../../collections/update.js';
 import { type Fault, includesLink } from '../../faults/grammar/fault.js';
 import { stepDelayMsOf } from '../../faults/grammar/node-fault-kinds.js';
 import { arePartitioned } from '../../faults/rules.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { protocolViews } from '../../protocols/views.js';
-import type { Need } from '../../views/cluster/awaited.js';
+import { type Need, needOfAll } from '../../views/cluster/awaited.js';
 import type { DecidingRun } from '../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../views/requests/request.js';
-import { type ClusterView, membershipStatusOf, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
+import { type ClusterView, hasLostVote, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
 import { formatList } from '../../views/words/words.js';
 import { faultSentence, listNetworkFaults } from '../state/faults-in-force.js';
 import { isSyncing, type SyncMoment } from './syncing.js';
@@ -58,9 +59,33 @@ export function waitCause(request: ClientRequest | null, moment: Moment): WaitCa
   const gist = joined([stage, faults], isFailure ? ': ' : '; ');
   const shorter = isFailure ? [gist] : [gist, faults];
   return {
-    texts: [joined([gist, remark]) || 'no answer yet; no fault is in its way', ...shorter.filter(Boolean)],
+    texts: [joined([gist, remark]) || unhinderedText(moment), ...shorter.filter(Boolean)],
     isTrouble: isFailure || faults !== '',
   };
+}
+
+/** The first row may show a fault that the request can do without. This must not seem to deny it. */
+function unhinderedText(moment: Moment): string {
+  const { nodes, faultSettings } = moment.cluster;
+  const all = [...nodes.values()];
+  const spared = joined(
+    nodeTexts(
+      all.filter(({ roles }) => !roles.includes('client')),
+      moment,
+    ),
+  );
+  if (spared !== '') return `no answer yet; ${spared}, but the others suffice`;
+  const isWhole = !hasFaults(faultSettings) && nodeTexts(all, moment).length === 0;
+  return isWhole ? 'no answer yet; no fault is in its way' : 'no answer yet';
+}
+
+/** Names the faults between these nodes and the others, clients aside. */
+export function linkFaultsText(ends: readonly NodeView[], { nodes, faultSettings, pace }: ClusterView): string {
+  const all = [...nodes.values()];
+  const need = needOfAll(all.filter(({ roles }) => !roles.includes('client')).map(({ node }) => node));
+  const faults = faultSettings === null ? [] : listNetworkFaults(faultSettings);
+  const hindering = faults.filter((fault) => ends.some(({ node }) => hinders(fault, node, need)));
+  return joined(hindering.map((fault) => faultSentence(fault, all, pace)));
 }
 
 /** Names the nodes that wait for their disks. Empty if none does. */
@@ -76,15 +101,10 @@ function predicateOf(node: NodeView, moment: SyncMoment): Predicate | null {
   // The end of a run stops all nodes, which is no fault.
   if (processState === 'stopped' && moment.cluster.endReason !== null) return null;
   if (processState !== 'up') return processPredicates[processState];
-  if (isWipedMember(node, moment.cluster)) return wiped;
+  if (hasLostVote(node, moment.cluster)) return wiped;
   if (isSyncing(node, moment)) return syncing;
   return stepDelayMsOf(nodeFaults) > 0 ? slowDisk : null;
 }
-
-const isWipedMember = ({ node, replica }: NodeView, { logView }: ClusterView): boolean =>
-  logView !== null &&
-  membershipStatusOf(node, null, logView) === 'member' &&
-  membershipStatusOf(node, replica?.diskId ?? null, logView) !== 'member';
 
 /** Whether the fault loses, delays or holds messages between the node and one of its peers. */
 function hinders(fault: Fault, node: NodeId, { peers, types }: Need): boolean {

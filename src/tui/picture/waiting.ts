@@ -8,13 +8,14 @@ import { formatCount } from '../../views/words/words.js';
 import type { RunFacts } from '../state/facts.js';
 
 /** A request that nobody has typed is worth the badge after so long without any answer. */
-const unansweredMaxMs = 5_000;
+export const unansweredMaxMs = 5_000;
 
 type WaitingRequests = {
   /** One request, or their number. */
   readonly text: string;
   /** The named request, or else the oldest. Null if the trace has only counts. */
   readonly request: ClientRequest | null;
+  readonly isNamed: boolean;
   /** When the named request began, or the oldest of those that are counted. */
   readonly sinceMs: number;
   /** How many wait besides the named one. */
@@ -29,10 +30,17 @@ export function waitingRequests({ requests, preset }: ClusterView): WaitingReque
   const named = typedWaiting.length === 1 ? typedWaiting[0] : undefined;
   const request = named ?? (waiting === 1 ? oldest : null);
   if (request !== null)
-    return { text: requestWords(preset, request), request, sinceMs: request.askedAtMs, othersCount: waiting - 1 };
+    return {
+      text: requestWords(preset, request),
+      request,
+      isNamed: true,
+      sinceMs: request.askedAtMs,
+      othersCount: waiting - 1,
+    };
   return {
     text: formatCount(waiting, 'request'),
     request: oldest,
+    isNamed: false,
     sinceMs: oldest?.askedAtMs ?? unansweredSinceMs,
     othersCount: 0,
   };

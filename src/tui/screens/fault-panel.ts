@@ -16,6 +16,7 @@ import {
 } from '../state/faults-in-force.js';
 import { nodeFaultPanelLines } from '../../faults/grammar/node-fault-kinds.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
+import { lostDiskAdvice } from '../state/lost-disks.js';
 import { clockText, runningMsBetween } from '../state/clock.js';
 import { isHostedRun, nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../state/facts.js';
 import { expectedHeldMessages } from '../state/pending-requests.js';
@@ -93,9 +94,11 @@ function visibleFaultLines(
   );
 }
 
-function faultsInForceHeading(count: number, { viewedEvent }: RunFacts): string {
+function faultsInForceHeading(count: number, facts: RunFacts): string {
+  const { viewedEvent } = facts;
   const then = viewedEvent?.isPast === true ? ` at event ${viewedEvent.event}` : null;
-  return count === 0 ? `No fault is in force${then ?? ''}` : `In force${then ?? ' now'}`;
+  if (count > 0) return `In force${then ?? ' now'}`;
+  return lostDiskAdvice(facts) ?? `No fault is in force${then ?? ''}`;
 }
 
 function describeItem(item: ItemInForce, facts: RunFacts): FaultDescription {

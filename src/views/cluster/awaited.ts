@@ -1,4 +1,7 @@
 /** What a request without an answer waits for. A protocol says whom it needs, and the screen adds what hinders them. */
+import type { Role } from '../../paxos/layout.js';
+import type { Links } from './links.js';
+import type { DecidingRun } from './outcome.js';
 import type { RuleMessageType } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { ClientRequest } from '../requests/request.js';
@@ -23,6 +26,17 @@ export type Need = {
   /** The types of these messages, if they are known. */
   readonly types?: readonly RuleMessageType[];
 };
+
+/** What can still happen if the faults stay as they are. Messages that are already on their way do not count. */
+export type Prospects = {
+  /** For `request`, or without one, for any that waits. In doubt it is true, since BLOCKED relies on a false. */
+  mayAnswer(request: ClientRequest | null, run: DecidingRun, links: Links): boolean;
+  /** The learners or replicas that lack a decision, and cannot fetch it. */
+  leftBehind(run: DecidingRun, links: Links): readonly NodeId[];
+};
+
+export const nodesAs = (role: Role, { cluster }: ShownRun): readonly NodeId[] =>
+  [...cluster.nodes.values()].filter(({ roles }) => roles.includes(role)).map(({ node }) => node);
 
 export const needOfAll = (nodes: readonly NodeId[], peers = nodes): Need => ({ nodes, count: nodes.length, peers });
 

@@ -19,6 +19,12 @@ export type Outcome = {
   readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad';
   /** Set if the text changes from step to step. Only one who steps through the run has the time to read it. */
   readonly isFleeting?: boolean;
+  /** Set if the sentence is cut to make room for `tightText`, unless it says why a request waits. */
+  readonly isKept?: true;
+  /** The labels of the nodes that the text calls cut off. */
+  readonly cutOff?: readonly string[];
+  /** The label of the node that the text calls the leader. */
+  readonly leader?: string;
 };
 
 export type TypedOutcome = Outcome & {

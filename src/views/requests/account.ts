@@ -105,6 +105,11 @@ export class RequestAccount implements RequestsView {
     return found;
   }
 
+  waitingAs(client: NodeId, sequence: number): ClientRequest | null {
+    const account = this.ledger.clients.get(client);
+    return account?.answerable.get(sequence)?.find(({ id }) => account.open.has(id)) ?? null;
+  }
+
   get unansweredSinceMs(): number | null {
     if (this.waiting === 0) return null;
     const { clients, lastAnswerAtMs } = this.ledger;

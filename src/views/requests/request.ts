@@ -60,6 +60,8 @@ export type RequestsView = RequestCounts & {
   answeredSinceStart(client: NodeId): number;
   /** Of one client or of all. Null if none waits, and below the trace level `steps`, which has only counts. */
   oldestWaiting(client?: NodeId): ClientRequest | null;
+  /** The operation that waits under this sequence number of its client, or null. */
+  waitingAs(client: NodeId, sequence: number): ClientRequest | null;
   /** The oldest first. */
   readonly typedWaiting: readonly ClientRequest[];
   readonly newestTyped: TypedRequest | null;

@@ -314,6 +314,15 @@ export function membershipStatusOf(node: NodeId, disk: string | null, log: LogCl
   return log.configurations.some((each) => each.number < now.number && holds(each)) ? 'removed' : 'joiner';
 }
 
+/** Whether the node would vote or propose, had it not lost its disk. */
+export function hasLostVote({ node, roles, replica, mustAbstain }: NodeView, { logView }: ClusterView): boolean {
+  if (logView === null) return mustAbstain && (roles.includes('acceptor') || roles.includes('proposer'));
+  return (
+    membershipStatusOf(node, null, logView) === 'member' &&
+    membershipStatusOf(node, replica?.diskId ?? null, logView) !== 'member'
+  );
+}
+
 /** Returns the number of decided slots that the replica has not executed yet. */
 export function slotsBehind(replica: ReplicaView, log: LogClusterView): number {
   return Math.max(0, (log.lastDecidedSlot ?? -1) - (replica.lastAppliedSlot ?? -1));

@@ -1,5 +1,7 @@
 /** The first two rows say who can vote, and what a request waits for. */
 // @module-tag slow
+import { headlineOf } from '../../../src/tui/picture/headline.js';
+import { lostDiskAdvice } from '../../../src/tui/state/lost-disks.js';
 import { describe, expect, test } from 'vitest';
 import multiPaxos from '../../../examples/multi-paxos.mjs';
 import { nodeId } from '../../../src/paxos/ballot.js';
@@ -128,4 +130,101 @@ test.each([
   const { store } = await runWith(preset, faults);
   expect(headerRows(stateAt(120, 24), store.facts, 2)[0]).toMatch(new RegExp(`${text}\\d+x`));
   expect(headerRows(stateAt(80, 24), store.facts, 2)[0]).toContain(text.split(' · ')[0]);
+});
+
+describe('BLOCKED needs a repair', () => {
+  test.each([
+    ['replicas', 'partition r0 c3 | r1 r2 c4', /^WAITING .* awaits an election: the leader r0 is cut off/],
+    ['replicas', 'hold r0', /^WAITING /],
+    ['replicas', 'hold r2', /^WAITING /],
+    ['multicast', 'hold a3', /^WAITING /],
+    ['run3', 'hold a3', /^OPEN /],
+  ])('%s gets around "%s"', async (preset, fault, first) => {
+    const run = await runWith(preset, [fault], ['put B 1']);
+    expect(run.row()).toMatch(first);
+    for (let tick = 0; tick < 400 && run.store.facts.cluster.requests.waiting > 0; tick++) {
+      expect(run.row()).not.toMatch(/^BLOCKED/);
+      await run.seconds(0.25);
+    }
+    expect(run.row()).toMatch(/^DECIDED put B 1|^LEARNED 201/);
+  });
+
+  test.each(['replicas', 'multicast', 'run3'])('%s cannot get around held accepts', async (preset) => {
+    const run = await runWith(preset, ['hold accept'], ['put B 1']);
+    await run.seconds(4);
+    expect(run.row()).toMatch(/^BLOCKED put B 1 .* held back/);
+  });
+});
+
+test.each([
+  ['multicast', 'cut l2', /^LEARNED 201 of 201 .* l2 is left behind/, 'open'],
+  ['multicast', 'pause l2', /^LEARNED 201 of 201 .* l2 is paused and behind/, 'open'],
+  ['multicast', 'delay 2s l2', /^LEARNED 201 of 201 .* l2 is left behind/, 'open'],
+  ['replicas', 'cut r2', /^DECIDED .* r2 is cut off/, 'decided'],
+  ['replicas', 'hold r2', /^DECIDED .* r2 is left behind/, 'decided'],
+  ['run3', 'hold l4', /^DECIDED .* l4 is left behind/, 'decided'],
+  ['run3', 'cut l4', /^DECIDED .* l4 is cut off(?!.*l4)/, 'decided'],
+])('%s names who lacks the decision after "%s", in 80 columns', async (preset, fault, row, kind) => {
+  const run = await runWith(preset, [fault], ['put B 1']);
+  await run.seconds(4);
+  expect(run.row(79)).toMatch(row);
+  expect(headlineOf(run.store.facts).state.kind).toBe(kind);
+});
+
+test.each([
+  ['delay 2s', /^OPEN {2}delay of 2000 ms \(slowed down to 40 s\) on all links/],
+  ['loss 80%', /^OPEN {2}loss 80 % on all links/],
+  ['delay 2s a1', /^OPEN {2}(?!delay)/],
+])('a single decree names "%s" only if it is in the way', async (fault, row) => {
+  expect((await runWith('run3', [fault], ['tea'])).row(79)).toMatch(row);
+});
+
+test('a fault that the requests can do without is not denied', async () => {
+  const run = await openDashboard('multicast');
+  await run.type(':', ...'kill p1', 'enter');
+  const rows = new Set<string>();
+  for (let tick = 0; tick < 150; tick++) {
+    await run.pass(100);
+    rows.add(headline(run.store.facts, 200));
+  }
+  expect([...rows].join('\n')).toContain('p1 is down, but the others suffice');
+  expect([...rows].join('\n')).not.toContain('no fault');
+});
+
+test('a value that is typed during the startup is not followed by a start of Paxos', async () => {
+  const run = await openDashboard('run3');
+  await run.type(':', ...'kill a1', 'enter', 'p', '9', 'enter');
+  for (let tick = 0; tick < 120; tick++) await run.pass(250);
+  const log = JSON.stringify(feedOf(run.records).eventLog.lines);
+  expect(log).toContain('ends the startup election');
+  expect(log).not.toContain('nodes to start Paxos');
+});
+
+test.each([
+  ['run3', 'Type a value, such as 99."'],
+  ['run2', 'picks the proposer'],
+])('an empty proposal in %s offers only proposers that exist', async (preset, hint) => {
+  const run = await openDashboard(preset);
+  await run.type('p', 'enter');
+  expect(JSON.stringify(run.store.state)).toContain(hint);
+});
+
+describe('the advice after a lost disk', () => {
+  test.each([
+    ['run3', ['wipe a1', 'wipe a2'], 'H cannot bring back the disks of a1 and a2. Press S to start the run again.'],
+    ['run3', ['wipe p0'], 'H cannot bring back the disk of p0. Press S to start the run again.'],
+    ['run3', ['wipe a1'], 'H cannot bring back the disk of a1. The others suffice; S starts again.'],
+    ['run3', ['wipe l4'], null],
+    ['multicast', ['wipe a1'], 'H cannot bring back the disk of a1. The others suffice; S starts again.'],
+    ['replicas', ['wipe r1', 'wipe r2'], 'H cannot bring back the disks of r1 and r2. Press S to start the run again.'],
+  ])('in %s after %j', async (preset, faults, advice) => {
+    expect(lostDiskAdvice((await runWith(preset, faults)).store.facts)).toBe(advice);
+  });
+
+  test('repairs a replica', async () => {
+    const run = await runWith('replicas', ['wipe r1']);
+    await run.type('p', ...(lostDiskAdvice(run.store.facts)?.split('type: ')[1] ?? expect.fail('no advice')), 'enter');
+    await run.seconds(30);
+    expect(lostDiskAdvice(run.store.facts)).toBeNull();
+  });
 });

@@ -1,4 +1,5 @@
 /** How runs of an atomic broadcast are shown. */
+import { broadcastProspects } from './prospects.js';
 import { slotAwaited } from '../../slots/view/awaited.js';
 import { slotNews } from '../../slots/view/news.js';
 import { LearnedValuesFold } from '../../../views/trace/learned.js';
@@ -24,6 +25,7 @@ export const broadcastView: ProtocolView = {
   outcome: broadcastOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && broadcastValueOutcome(run.cluster.typedCommand, run),
   awaited: slotAwaited,
+  prospects: broadcastProspects,
   clientRequests: {
     findProblem: problemOfOperation,
     toInput: bytesOfText,

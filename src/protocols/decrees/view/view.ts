@@ -1,4 +1,5 @@
 /** How runs of single decrees are shown. */
+import { decreeAwaited, decreeProspects } from './prospects.js';
 import type { ChosenValue } from '../../../views/trace/turning-points.js';
 import { decreeNews } from './news.js';
 import { DecreeNarrator } from './narrator.js';
@@ -23,6 +24,8 @@ export const decreesView: ProtocolView = {
   outcome: decreeOutcome,
   typedOutcome: (run) => run.cluster.typedValue && valueOutcome(run.cluster.typedValue, run),
   clientRequests: { ...plainView.clientRequests, read: readProposal },
+  awaited: (_request, run) => decreeAwaited(run),
+  prospects: decreeProspects,
   silence: decreeSilence,
   diagramWords: { valueText: (value) => value, leadershipPhrase: 'wins the election', chosenText: chosenDecreeText },
   explanations: { ofLastRecord: explainLastOf, lines: explainEachOf },

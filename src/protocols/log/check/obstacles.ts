@@ -81,8 +81,7 @@ export class LogObstacles {
       this.#separation(view, clients) ??
       this.slots.duel(view) ??
       this.slots.missingLeader() ??
-      this.#delayedChange(view) ??
-      this.#unfinishedChange(view)
+      (view.leader === null ? null : (this.#delayedChange(view) ?? this.#unfinishedChange(view)))
     );
   }
 
@@ -91,7 +90,7 @@ export class LogObstacles {
     const { nodes: silent = [], change } = this.blockedChange ?? {};
     if (change === undefined || silent.length === 0 || this.changes.size === 0) return null;
     const labels = silent.map((node) => labelInView(view, node));
-    return { kind: 'change-delayed', change, silent: labels, cutOff: cutOffFrom(view, this.slots.leader, silent) };
+    return { kind: 'change-delayed', change, silent: labels, cutOff: cutOffFrom(view, view.leader, silent) };
   }
 
   /** Says that a membership change cannot finish until more members have the whole log. */
@@ -99,7 +98,7 @@ export class LogObstacles {
     if (this.incompleteChange === null || this.incompleteChange.nodes.length === 0) return null;
     const names = (which: readonly NodeId[]) => which.map((node) => labelInView(view, node));
     const { leaving = [], nodes } = this.incompleteChange;
-    const cutOff = cutOffFrom(view, this.slots.leader, nodes);
+    const cutOff = cutOffFrom(view, view.leader, nodes);
     return { kind: 'change-incomplete', leaving: names(leaving), lacking: names(nodes), cutOff };
   }
 
@@ -167,7 +166,7 @@ export class LogObstacles {
       }));
       return { kind: 'members-separated', barrier, slot: Math.max(next, from), reach, total: members.length, needed };
     }
-    const leader = this.slots.leader;
+    const { leader } = view;
     if (leader === null || nodes.get(leader)?.processState !== 'up') return null;
     const apart = clients.filter((client) => !this.#isHeard(view, faultSettings, client, leader));
     if (apart.length === 0) return null;

@@ -1,4 +1,5 @@
 /** How runs of a replicated log are shown. */
+import { logProspects } from './prospects.js';
 import { slotAwaited } from '../../slots/view/awaited.js';
 import { slotNews } from '../../slots/view/news.js';
 import { quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
@@ -35,6 +36,7 @@ export const replicatedLogView: ProtocolView = {
     toInput: (typed) => typed,
     workloadProblem: null,
   },
+  prospects: logProspects,
   silence: slotSilence(logTimerWaits.heartbeat.maxMs),
   diagramWords: { ...plainDiagramWords, messageAction: slotMessageAction },
   markOf: slotMark,

@@ -25,7 +25,6 @@ export class SlotObstacles {
   nextSlot = 0;
   /** One above the highest slot that any node of an atomic broadcast has decided. */
   private decidedEndSlot = 0;
-  leader: NodeId | null = null;
   private preemptions = 0;
   private ballots = 0;
   private rivals = new Set<NodeId>();
@@ -67,23 +66,18 @@ export class SlotObstacles {
       else if (effect.type === 'decide' && this.duelEndsWith === 'decide') this.#decided(effect.decree);
       else if (effect.type === 'snapshot') this.#applied(effect.decree - 1);
       else if (effect.type === 'configured') this.#configured(effect.configuration);
-      else if (effect.type === 'adopted') this.#adopted(node);
+      else if (effect.type === 'adopted') this.hasLeader = true;
       else if (effect.type === 'scout') this.ballots++;
       else if (effect.type === 'preempted') this.#preempted(node, nodeOfMemberId(effect.by.node));
     }
   }
 
-  #facts({ node, facts }: ProtocolEventsRecord): void {
+  #facts({ facts }: ProtocolEventsRecord): void {
     for (const fact of facts) {
       if (fact.type === 'applied') this.#applied(fact.slot);
       else if (fact.type === 'configured') this.#configured(fact.configuration);
-      else if (fact.type === 'adopted') this.#adopted(node);
+      else if (fact.type === 'adopted') this.hasLeader = true;
     }
-  }
-
-  #adopted(leader: NodeId): void {
-    this.hasLeader = true;
-    this.leader = leader;
   }
 
   #applied(slot: number): void {

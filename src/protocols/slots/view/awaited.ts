@@ -1,14 +1,20 @@
 /** What a request to a log or a broadcast waits for: a leader, its proposal, votes, or the answer. */
 import { compareBallots, type NodeId } from '../../../paxos/ballot.js';
-import type { Role } from '../../../paxos/layout.js';
-import { type Awaited, type Need, needOfAll, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
+import {
+  type Awaited,
+  type Need,
+  needOfAll,
+  nodesAs,
+  typedCommandOf,
+  waitingClients,
+} from '../../../views/cluster/awaited.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import { type DecidingRun, labelIn } from '../../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../../views/requests/request.js';
 import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 import type { SlotProposal } from '../../../views/trace/slots.js';
 import { formatQuantity, formatThousands } from '../../../views/words/words.js';
-import { firstUndecidedSlot, slotQuorums } from './standing.js';
+import { firstUndecidedSlot, isCutOff, slotQuorums } from './standing.js';
 
 export function slotAwaited(request: ClientRequest | null, run: DecidingRun): Awaited {
   const { leader } = run.cluster;
@@ -21,6 +27,9 @@ export function slotAwaited(request: ClientRequest | null, run: DecidingRun): Aw
   const learning: readonly Need[] = learners.length === 0 ? [] : [{ nodes: learners, count: 1, peers: voters }];
   if (isDecided && learners.length > 0) return { stage: 'decided, but no learner has it', needs: learning };
   if (leader === null) return awaitedLeader(run);
+  const leading = run.cluster.nodes.get(leader);
+  if (!isDecided && leading !== undefined && isCutOff(leading, run))
+    return { stage: `awaits an election: the leader ${leading.label} is cut off`, isFailure: true, needs: [] };
   const asking = needOfAll([leader, ...waitingClients(request, run)]);
   if (isDecided || typed?.isRead === true)
     return { stage: `${isDecided ? 'decided' : 'read'}, but no answer yet`, needs: [asking] };
@@ -36,9 +45,6 @@ export function slotAwaited(request: ClientRequest | null, run: DecidingRun): Aw
   const stage = typed === null ? '' : `awaits the leader ${labelIn(run, leader)}`;
   return { stage, needs, remark: request === null ? '' : vainAttemptText(request, run) };
 }
-
-const nodesAs = (role: Role, { cluster }: DecidingRun): readonly NodeId[] =>
-  [...cluster.nodes.values()].filter(({ roles }) => roles.includes(role)).map(({ node }) => node);
 
 function awaitedLeader(run: DecidingRun): Awaited {
   const candidate = [...run.cluster.nodes.values()].find(({ replica }) => replica?.state === 'scouting');

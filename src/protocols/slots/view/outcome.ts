@@ -9,7 +9,7 @@ import { isCutOff, isOldLeader } from './standing.js';
 
 /** Who leads, who is cut off, and whether the members change. */
 export const leadershipOutcomes = (run: ShownRun): readonly Outcome[] => [
-  leaderOutcome(run),
+  ...leaderOutcome(run),
   ...cutOffOutcome(run),
   ...membershipOutcome(run),
 ];
@@ -17,21 +17,26 @@ export const leadershipOutcomes = (run: ShownRun): readonly Outcome[] => [
 /** Names the nodes that are cut off. One that leads or has led is what the user needs to know first. */
 function cutOffOutcome(run: ShownRun): readonly Outcome[] {
   const nodes = [...run.cluster.nodes.values()].filter((node) => isCutOff(node, run));
-  const believer = nodes.find(({ replica }) => replica?.state === 'leading');
-  const named = believer ?? nodes.find(isOldLeader);
+  // Beside "no leader", nobody is called a leader.
+  const rivals = run.cluster.leader === null ? [] : nodes;
+  const believer = rivals.find(({ replica }) => replica?.state === 'leading');
+  const named = believer ?? rivals.find(isOldLeader);
   const labels = named === undefined ? nodes.map(({ label }) => label) : [named.label];
   if (labels.length === 0) return [];
   const fact = `${formatList(labels)} ${labels.length === 1 ? 'is' : 'are'} cut off`;
   const text = believer ? `${fact}, and believes that it leads` : named ? `the old leader ${fact}` : fact;
-  return [{ text, tone: 'warn' }];
+  return [{ text, tone: 'warn', cutOff: labels }];
 }
 
-function leaderOutcome(run: ShownRun): Outcome {
+function leaderOutcome(run: ShownRun): readonly Outcome[] {
   const { cluster } = run;
   const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
-  if (leader === undefined || !isAlive(leader)) return { text: 'no leader', tone: 'warn' };
-  const text = `${leader.label} leads`;
-  return leader.processState === 'paused' ? { text: `${text}, paused`, tone: 'warn' } : { text, tone: 'plain' };
+  if (leader === undefined || !isAlive(leader)) return [{ text: 'no leader', tone: 'warn' }];
+  // `cutOffOutcome` tells of this one.
+  if (isCutOff(leader, run)) return [];
+  const { label, processState } = leader;
+  if (processState === 'paused') return [{ text: `${label} leads, paused`, tone: 'warn', leader: label }];
+  return [{ text: `${label} leads`, tone: 'plain', leader: label }];
 }
 
 function membershipOutcome(run: ShownRun): readonly Outcome[] {

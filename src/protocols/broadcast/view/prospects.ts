@@ -1,0 +1,86 @@
+/** What the learners of a broadcast can still print under the faults in force. */
+import { maxOf } from '../../../collections/long-lists.js';
+import type { NodeId } from '../../../paxos/ballot.js';
+import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
+import type { Links } from '../../../views/cluster/links.js';
+import { logViewOf } from '../../../views/cluster/node-cells.js';
+import type { DecidingRun } from '../../../views/cluster/outcome.js';
+import { ableVoters, appliedBelow, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
+import { firstUndecidedSlot, slotQuorums } from '../../slots/view/standing.js';
+
+export const broadcastProspects: Prospects = {
+  mayAnswer(request, run, links) {
+    const learners = nodesAs('learner', run);
+    const proposers = nodesAs('proposer', run);
+    const printedBelow = maxOf(
+      learners.map((node) => appliedBelow(node, run)),
+      0,
+    );
+    const typed = typedCommandOf(request, run);
+    const isProposed = typed === null ? (run.slots.lastSlot ?? -1) >= printedBelow : typed.slot !== null;
+    const knowing = isProposed ? acceptorsToKnow(typed?.slot ?? printedBelow, run, links) : [];
+    if (learners.some((learner) => mayFetch({ learner, from: knowing }, run, links))) return true;
+    const clients = waitingClients(request, run);
+    const getsValue = (leader: NodeId): boolean =>
+      proposers.some(
+        (via) => links.passes(via, leader, 'submit') && clients.some((client) => links.passes(client, via, 'submit')),
+      );
+    return proposers.some(
+      (node) => mayLead(node, run, links) && (isProposed || getsValue(node)) && mayDeliver(node, run, links),
+    );
+  },
+
+  leftBehind(run, links) {
+    const from = ableVoters(run);
+    const lastSlot = logViewOf(run).lastDecidedSlot ?? -1;
+    const hasLeader = nodesAs('proposer', run).some((node) => mayLead(node, run, links));
+    return nodesAs('learner', run).filter((learner) => {
+      const slot = appliedBelow(learner, run);
+      if (slot > lastSlot) return false;
+      const isElecting = hasLeader && run.cluster.leader === null;
+      return !mayFetch({ learner, from: isElecting ? from : acceptorsToKnow(slot, run, links) }, run, links);
+    });
+  },
+};
+
+/** The acceptors that know the slot's decision, or can hear it from a leader or from each other. */
+function acceptorsToKnow(slot: number, run: DecidingRun, links: Links): readonly NodeId[] {
+  const { nodes, preset } = run.cluster;
+  const acceptors = ableVoters(run);
+  if (slot >= firstUndecidedSlot(run)) return [];
+  // A summary trace does not say what an acceptor knows.
+  if ((preset?.trace ?? 'steps') !== 'steps') return acceptors;
+  const leaders = nodesAs('proposer', run).filter((node) => nodes.get(node)?.replica?.state === 'leading');
+  const first = acceptors.filter(
+    (node) =>
+      (nodes.get(node)?.replica?.decidedBelow ?? 0) > slot ||
+      leaders.some((leader) => links.passes(leader, node, 'heartbeat')),
+  );
+  return acceptors.filter((node) => first.some((other) => links.passes(other, node, 'decisions')));
+}
+
+type Fetch = { readonly learner: NodeId; readonly from: readonly NodeId[] };
+
+/** One acceptor is enough for a decision. But a learner takes its first configuration only from a quorum. */
+function mayFetch({ learner, from }: Fetch, run: DecidingRun, links: Links): boolean {
+  const isConfigured =
+    appliedBelow(learner, run) > 0 ||
+    run.cluster.nodes.get(learner)?.replica?.configurationNumber != null ||
+    ableVoters(run).filter((node) => links.answers(learner, node, ['acceptor-probe', 'acceptor-status'])).length >=
+      slotQuorums(run).phase2;
+  return isConfigured && from.some((node) => links.answers(learner, node, ['catch-up', 'decisions']));
+}
+
+/** Learners count the votes themselves, or fetch what the leader has decided. */
+function mayDeliver(leader: NodeId, run: DecidingRun, links: Links): boolean {
+  const from = ableVoters(run);
+  const voters = from.filter((node) => links.passes(leader, node, 'slot-accept'));
+  const mayCount = (counter: NodeId): boolean => {
+    const coming = voters.filter((node) => links.passes(node, counter, 'broadcast-accepted'));
+    return links.passes(leader, counter, 'slot-accept') && mayCountQuorum(counter, coming, run);
+  };
+  const learners = nodesAs('learner', run);
+  // Without the learners' output, the leader's acknowledgement counts as the answer.
+  if (run.cluster.learnedValues?.hasLearnedLines === false) return mayCount(leader);
+  return learners.some((learner) => mayCount(learner) || (mayCount(leader) && mayFetch({ learner, from }, run, links)));
+}

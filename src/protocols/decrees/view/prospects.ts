@@ -1,0 +1,105 @@
+/** What a decree waits for, and what can still come of it under the faults in force. */
+import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.js';
+import { singleDecreeQuorums } from '../../../paxos/configuration.js';
+import { type Awaited, needOfAll, nodesAs, type Prospects } from '../../../views/cluster/awaited.js';
+import type { Links } from '../../../views/cluster/links.js';
+import type { ShownRun } from '../../../views/cluster/node-cells.js';
+import type { NodeView } from '../../../views/trace/node-view.js';
+
+export function decreeAwaited(run: ShownRun): Awaited {
+  const { nodes, leader, typedValue } = run.cluster;
+  const proposers = nodesAs('proposer', run);
+  const acceptors = nodesAs('acceptor', run);
+  const clients = nodesAs('client', run).filter((node) => nodes.get(node)?.submittedValue != null);
+  // The startup election passes through every node, and waits for each.
+  if (leader === null && clients.length === 0)
+    return { stage: '', needs: [needOfAll([...proposers, ...acceptors, ...nodesAs('learner', run)])] };
+  const busy = proposers.filter((node) => hasValue(node, run) && nodes.get(node)?.processState === 'up');
+  const asked = typedValue?.proposer == null ? proposers : [typedValue.proposer];
+  const peers = busy.length > 0 ? busy : asked;
+  const { phase1, phase2 } = quorumsOf(run);
+  const isAccepting = busy.some((node) => nodes.get(node)?.ballotPhase === 'accepting');
+  return {
+    stage: '',
+    needs: [
+      { nodes: peers, count: 1, peers: busy.length > 0 ? [] : clients, types: ['request'] },
+      { nodes: acceptors, count: isAccepting ? 0 : phase1, peers, types: ['prepare', 'promise'] },
+      { nodes: acceptors, count: phase2, peers, types: ['accept', 'accepted'] },
+    ],
+  };
+}
+
+export const decreeProspects: Prospects = {
+  mayAnswer: (_request, run, links) =>
+    nodesAs('proposer', run).some((proposer) => mayDecide(proposer, run, links)) ||
+    nodesAs('learner', run).some((learner) => mayCollectVotes(learner, run, links)),
+
+  leftBehind(run, links) {
+    const { nodes, chosenProposal } = run.cluster;
+    if (chosenProposal === null) return [];
+    const knows = (node: NodeId): boolean => nodes.get(node)?.decidedProposal != null;
+    const learners = nodesAs('learner', run);
+    const sources = [...learners, ...nodesAs('proposer', run)].filter(knows);
+    return learners.filter(
+      (learner) =>
+        !knows(learner) &&
+        !sources.some((source) => links.answers(learner, source, ['query', 'decision'])) &&
+        !mayCollectVotes(learner, run, links),
+    );
+  },
+};
+
+const quorumsOf = ({ cluster: { preset } }: ShownRun) =>
+  preset === null ? { phase1: 1, phase2: 1 } : singleDecreeQuorums(preset.configuration);
+
+const votersOf = ({ cluster }: ShownRun): readonly NodeView[] =>
+  [...cluster.nodes.values()].filter(({ roles, mustAbstain }) => roles.includes('acceptor') && !mustAbstain);
+
+const hasValue = (proposer: NodeId, { cluster }: ShownRun): boolean =>
+  cluster.activity?.progressOf(proposer).proposing?.decree === cluster.decree;
+
+const isSame = (one: Ballot | null | undefined, other: Ballot | null): boolean =>
+  one != null && other !== null && compareBallots(one, other) === 0;
+
+type Count = { readonly node: NodeId; readonly of: 'promises' | 'votes'; readonly ballot: Ballot | null };
+
+/** The answers that a node has counted stay good, whatever has become of their senders. */
+function reachesQuorum({ node, of, ballot }: Count, coming: readonly NodeView[], run: ShownRun): boolean {
+  const tally = run.cluster.activity?.progressOf(node)[of];
+  const counted = tally?.decree === run.cluster.decree && isSame(tally.ballot, ballot) ? tally.from : [];
+  const { phase1, phase2 } = quorumsOf(run);
+  return new Set([...counted, ...coming.map((voter) => voter.node)]).size >= (of === 'votes' ? phase2 : phase1);
+}
+
+/** Whether the proposer can get a value and its promises, and it or a learner the votes. */
+function mayDecide(proposer: NodeId, run: ShownRun, links: Links): boolean {
+  const { nodes } = run.cluster;
+  const own = nodes.get(proposer);
+  if (own === undefined || own.mustAbstain || !links.runs(proposer)) return false;
+  const { ballot } = own;
+  const voters = votersOf(run);
+  const promising = voters.filter(({ node }) => links.answers(proposer, node, ['prepare', 'promise']));
+  const getsValue =
+    hasValue(proposer, run) ||
+    promising.some(({ acceptedProposal }) => acceptedProposal !== null) ||
+    nodesAs('client', run).some((client) => links.passes(client, proposer, 'request'));
+  if (!getsValue || !reachesQuorum({ node: proposer, of: 'promises', ballot }, promising, run)) return false;
+  return [proposer, ...nodesAs('learner', run)].filter(links.runs).some((counter) => {
+    const voting = voters.filter(
+      ({ node, acceptedProposal }) =>
+        links.passes(node, counter, 'accepted') &&
+        (links.passes(proposer, node, 'accept') || (counter !== proposer && isSame(acceptedProposal?.ballot, ballot))),
+    );
+    return reachesQuorum({ node: counter, of: 'votes', ballot }, voting, run);
+  });
+}
+
+/** A learner needs no proposer for a value that is chosen: it asks the acceptors for their votes. */
+function mayCollectVotes(learner: NodeId, run: ShownRun, links: Links): boolean {
+  const answering = votersOf(run).filter(({ node }) => links.answers(learner, node, ['query', 'accepted']));
+  return answering.some(({ acceptedProposal }) => {
+    const ballot = acceptedProposal?.ballot ?? null;
+    const alike = answering.filter((voter) => isSame(voter.acceptedProposal?.ballot, ballot));
+    return reachesQuorum({ node: learner, of: 'votes', ballot }, alike, run);
+  });
+}
