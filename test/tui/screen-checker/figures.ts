@@ -44,7 +44,7 @@ const recentWait =
   };
 
 /** The badge names the one request that waits, or the one that was typed. */
-function namedRequest({ requests }: Requests): Request | undefined {
+export function namedRequest({ requests }: Pick<Requests, 'requests'>): Request | undefined {
   const all = waiting(requests);
   const typed = all.filter(({ isTyped }) => isTyped);
   return [typed, all].find((some) => some.length === 1 && some[0]?.text !== null)?.[0];
@@ -131,6 +131,7 @@ export function figuresOf(frame: Frame): readonly Figure[] {
   return [
     ...read(firstRow, first, truth),
     ...read(secondRow, second, truth),
+    ...leaderFigures(second),
     ...badgeFigures(frame.badge, truth),
     ...read(rates, nodes.join('\n'), truth),
     ...cardFigures(nodes, truth),
@@ -142,6 +143,11 @@ export function figuresOf(frame: Frame): readonly Figure[] {
 
 const isDecree = ({ preset: { configuration } }: Recount): boolean =>
   configuration.log === undefined && configuration.guests === undefined;
+
+export function leaderFigures(row: string): readonly Figure[] {
+  const [named] = /\bleader [a-z]\d+|\bleads\b|\bwins ballot\b/.exec(row) ?? [];
+  return named === undefined ? [] : [rule('badge: leader', named, !/\bno leader\b/.test(row), 'no leader')];
+}
 
 function badgeFigures({ text, colour }: Frame['badge'], truth: Truth): readonly Figure[] {
   const { requests, nowMs, preset } = truth;
@@ -212,7 +218,7 @@ function stateFigures(text: string, own: readonly Request[]): readonly Figure[] 
 }
 
 /** The inside of a node's frame, or else the rest of the line that begins with its name. */
-function textOfNode(pane: readonly string[], label: string): string {
+export function textOfNode(pane: readonly string[], label: string): string {
   for (const [top, row] of pane.entries()) {
     const frame = new RegExp(`[╭┏] ${label} .*?[╮┓]`).exec(row);
     if (frame !== null) {
@@ -225,7 +231,7 @@ function textOfNode(pane: readonly string[], label: string): string {
     }
   }
   const line = new RegExp(`^│[ ›LE]{1,4}${label} ([^│─┄┊╭┏┃●]*)`, 'm').exec(pane.join('\n'));
-  return line?.[1]?.replace(/ c\d+ .*/, '') ?? '';
+  return line?.[1]?.replace(/[ ›]c\d+ .*/, '') ?? '';
 }
 
 function logFigures(rows: readonly string[], { sorted }: Frame): readonly Figure[] {

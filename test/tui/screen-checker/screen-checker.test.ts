@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { isFuzzing, testSeeds } from '../../seeds.js';
-import { figureKinds, figuresOf } from './figures.js';
+import { figureKinds, figuresOf, textOfNode } from './figures.js';
 import type { Figure, Frame } from './reading.js';
 import { visit } from './user.js';
 
@@ -81,14 +81,18 @@ describe('more users', { tags: 'slow' }, () => {
   });
 });
 
+test("a node's line ends where that of its selected neighbour begins", () => {
+  expect(textOfNode(['│ c1 killed  ›c2 0/160   ●───'], 'c1').trim()).toBe('killed');
+});
+
 describe('the recount shares no code with the program', () => {
   /** Types are no code, and the name of a node is no figure. */
   const sharedCodeIn = (source: string): readonly string[] =>
     [...source.matchAll(/^import (?!type |\{ labelOf \})[^;]*'([^']*)';/gm)]
       .map(([, path = '']) => path)
-      .filter((path) => !/^node:|^\.\/(?:recount|recount-table|reading|chart-figures)\.js$/.test(path));
+      .filter((path) => !/^node:|^\.\/(?:recount|recount-table|reading|figures|chart-figures)\.js$/.test(path));
 
-  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures'])('in %s.ts', (name) => {
+  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures', 'blocked'])('in %s.ts', (name) => {
     const source = readFileSync(new URL(`${name}.ts`, import.meta.url), 'utf8');
     expect(sharedCodeIn(source)).toEqual([]);
     expect(source).not.toContain('/views/');

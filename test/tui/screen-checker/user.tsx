@@ -44,21 +44,34 @@ const sizes = [
 type Look = (frame: Frame, deeds: readonly string[]) => void;
 
 export async function visit(seed: number, look: Look): Promise<void> {
+  const user = await openUser({ seed, target: turns[seed % turns.length] ?? '', isLive: seed % 2 === 1 }, look);
+  const { random, session } = user;
+  for (let count = 0; count < actionCount; count++) {
+    await pick(random, session.mayControl ? actions : viewerActions)(user);
+    await user.wait(pick(random, [0, 3, 30, 150, 600, 1_400, 3_000, 6_000]));
+    await changeView(user);
+    user.look();
+    if (seed % 4 === 3 && count % 3 === 2) await session.holdUntil?.(() => waitInHold(user));
+  }
+}
+
+export async function openUser(plan: Omit<Opening, 'clock' | 'random'>, look: Look = () => {}): Promise<User> {
+  const { seed, target } = plan;
   // The store's timers, and the one that empties the reorder buffer, follow the user's clock. So do the feed's time
   // slices: it takes all records at once, however busy the machine is.
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const random = seededRandom(seed);
-  const target = turns[seed % turns.length] ?? '';
-  const isLive = seed % 2 === 1;
   const clock = createHandClock();
-  const opening = { target, seed, isLive, clock, random };
+  const opening = { ...plan, clock, random };
   const { session, preset } = await (target === hostedRecording ? openRecording(opening) : openSimulation(opening));
   const start = async () => ({ ok: true, session, onViolation: () => {} }) as const;
   const dashboard = await openDashboardOn(target, async () => ({ ok: true, start }), clock);
   const { store } = dashboard;
   const deeds = [`${target}, ${session.kind}, pace ${preset.pace}, trace ${preset.trace ?? 'steps'}`];
-  const user: User = {
+  return {
+    session,
+    deeds,
     preset,
     random,
     store,
@@ -77,13 +90,6 @@ export async function visit(seed: number, look: Look): Promise<void> {
     },
     look: () => look(frameOf(store), deeds),
   };
-  for (let count = 0; count < actionCount; count++) {
-    await pick(random, session.mayControl ? actions : viewerActions)(user);
-    await user.wait(pick(random, [0, 3, 30, 150, 600, 1_400, 3_000, 6_000]));
-    await changeView(user);
-    user.look();
-    if (seed % 4 === 3 && count % 3 === 2) await session.holdUntil?.(() => waitInHold(user));
-  }
 }
 
 async function waitInHold(user: User): Promise<void> {
@@ -95,6 +101,8 @@ type Opening = {
   readonly target: string;
   readonly seed: number;
   readonly isLive: boolean;
+  /** These replace the random pace and trace level. */
+  readonly settings?: readonly string[];
   readonly clock: WallClock;
   readonly random: Random;
 };
@@ -111,10 +119,11 @@ async function openRecording({ target, isLive, clock, random }: Opening): Promis
   return { session, preset: first.preset };
 }
 
-async function openSimulation({ target, seed, isLive, clock, random }: Opening): Promise<Opened> {
+async function openSimulation({ settings = [], target, seed, isLive, clock, random }: Opening): Promise<Opened> {
   const overrides = [`pace=${pick(random, ['full', 'fast', 'normal'])}`];
   if (target === 'replicas' || target === 'multicast')
     overrides.push(`trace=${pick(random, ['steps', 'steps', 'steps', 'steps', 'decisions', 'counters'])}`);
+  overrides.push(...settings);
   const loaded = target.startsWith('examples/')
     ? await openExample(target, overrides, seed)
     : await loadRun(target, { overrides, isNamed: false, seed }, installation);
@@ -133,7 +142,9 @@ async function openSimulation({ target, seed, isLive, clock, random }: Opening):
   return { preset, session: lateSession(simulation, clock, random) };
 }
 
-type User = {
+export type User = {
+  readonly session: Session;
+  readonly deeds: readonly string[];
   readonly preset: Preset;
   readonly random: Random;
   readonly store: Store;
@@ -144,7 +155,7 @@ type User = {
 };
 type Action = (user: User) => Promise<void>;
 
-const command = (user: User, line: string): Promise<void> => user.type(':', ...line, 'enter');
+export const command = (user: User, line: string): Promise<void> => user.type(':', ...line, 'enter');
 
 const onNode =
   (verb: string, among: 'clients' | 'others'): Action =>
@@ -156,7 +167,7 @@ const onNode =
     return command(user, `${verb} ${labelOf(configuration, pick(user.random, nodes))}`);
   };
 
-const propose: Action = (user) => {
+export const propose: Action = (user) => {
   const number = user.random.between(40_000, 99_999);
   const text = pick(user.random, [`put k ${number}`, `put é ${number}`, `get k${number}`]);
   return user.type('p', ...text, 'enter');
@@ -208,7 +219,7 @@ const actions: readonly Action[] = [
 ];
 const viewerActions: readonly Action[] = [lookBack, changeView];
 
-function frameOf(store: Store): Frame {
+export function frameOf(store: Store): Frame {
   store.refreshScreen();
   const { state, facts } = store;
   const length = state.atEvent ?? facts.events.total;
