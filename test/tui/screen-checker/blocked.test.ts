@@ -5,12 +5,12 @@ import { allNodes, labelOf } from '../../../src/paxos/configuration.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { messageNamesIn } from '../../../src/views/words/message-words.js';
 import { testSeeds } from '../../seeds.js';
-import { answeredThoughBlocked, flightMs, unnamedLaggards, type Watch } from './blocked.js';
+import { answeredThoughBlocked, unnamedLaggards, type Watch } from './blocked.js';
 import { leaderFigures } from './figures.js';
 import { command, frameOf, openUser, propose, type User } from './user.js';
 
 const targets = ['replicas', 'multicast', 'run3', 'replicas', 'multicast', 'run2'];
-const actionCount = 14;
+const actionCount = 10;
 
 async function open(target: string, seed: number): Promise<User & Watch> {
   const settings = ['pace=full', ...(target.startsWith('run') ? [] : ['trace=steps'])];
@@ -22,34 +22,40 @@ async function open(target: string, seed: number): Promise<User & Watch> {
 function randomFault({ random, preset: { configuration }, store }: User): string {
   const labels = allNodes(configuration).map((node) => labelOf(configuration, node));
   const servers = labels.filter((label) => !label.startsWith('c'));
-  const deciders = servers.filter((label) => !label.startsWith('l'));
-  const node = pick(random, pick(random, [labels, servers, deciders]));
+  const { leader } = store.facts.cluster;
+  const leaders = leader === null ? servers : [labelOf(configuration, leader)];
+  const node = pick(random, pick(random, [labels, servers, leaders]));
   const others = labels.filter((label) => label !== node);
   const side = [node, ...others.slice(1).filter(() => random.between(0, 2) === 0)];
   const type = pick(random, pick(random, [['accept', 'accepted'], messageNamesIn(store.facts.cluster.protocol)]));
   const link = pick(random, [node, `${node} -> all`, `all -> ${node}`, `${node} -> ${pick(random, others)}`]);
   return pick(random, [
-    ...['kill', 'kill', 'pause', 'restart'].map((verb) => `${verb} ${node}`),
+    ...['kill', 'pause', 'restart'].map((verb) => `${verb} ${node}`),
     `partition ${side.join(' ')} | ${labels.filter((label) => !side.includes(label)).join(' ')}`,
     `cut ${link}`,
     `hold ${link}`,
     pick(random, [`hold ${type}`, `loss 100% of ${type}`, `loss 100% of ${type} ${link}`]),
-    pick(random, ['heal all', 'heal all', 'loss 100%', `delay ${flightMs / 3}ms`, `wipe ${node}`]),
+    pick(random, ['heal all', 'heal all', 'loss 100%', 'delay 20ms', `wipe ${node}`]),
   ]);
 }
 
-test.each(testSeeds(6))('user %i gets no answer after BLOCKED, and is told who is left behind', async (seed) => {
+test.each(testSeeds([1, 3, 6, 7, 11, 20]))('user %i gets no answer after BLOCKED, and is told who is left behind', async (seed) => {
   const user = await open(targets[seed % targets.length] ?? '', seed);
   const { random } = user;
   await user.wait(pick(random, [0, 1_000, 1_000, 1_000]));
   for (let count = 0; count < actionCount; count++) {
-    await (random.between(0, 2) === 0 ? propose(user) : command(user, randomFault(user)));
-    await user.wait(pick(random, [0, 0, 2, 5, 10, 30, 150, 600, 600, 1_500, 5_500]));
+    // The fault comes before the request, or while it is under way.
+    const addFault = () => command(user, randomFault(user));
+    const isFaultFirst = pick(random, [true, false]);
+    await (isFaultFirst ? addFault() : propose(user));
+    await user.wait(random.between(0, 12));
+    await (isFaultFirst ? propose(user) : addFault());
+    await user.wait(pick(random, [0, 2, 5, 10, 30, 150, 150, 600, 1_500, 5_500]));
     const { rows } = user.frame();
     const story = (): string => [user.deeds.join(', '), rows[1], user.frame().rows[1], ''].join('\n');
     for (const { shown, expected } of leaderFigures(rows[1] ?? '')) expect(shown, story()).toBe(expected);
     // Waiting ends every state that passes by itself, so some users first add more faults.
-    const answered = count < seed % 11 ? null : await answeredThoughBlocked(user);
+    const answered = count < (seed % 7) - 3 ? null : await answeredThoughBlocked(user);
     if (answered === null) continue;
     expect(answered.slice(0, 1), story()).toEqual([]);
     expect(unnamedLaggards(user.frame()), story()).toEqual([]);

@@ -13,16 +13,18 @@ export type Watch = {
   wait(ms: number): Promise<void>;
 };
 
-/** Longer than any delay that the users set, and much shorter than an election timeout. */
-export const flightMs = 60;
+/** At full speed, a simulated message without a fault takes less than this. */
+const baseFlightMs = 6;
 const patienceMs = 30_000;
 
 const isBlocked = ({ badge }: Frame): boolean => badge.text.startsWith('BLOCKED');
 
 /** Returns the blocked requests that were answered all the same, or null if BLOCKED does not show. */
 export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<readonly Request[] | null> {
-  if (!isBlocked(frame())) return null;
-  await wait(flightMs);
+  const first = frame();
+  if (!isBlocked(first)) return null;
+  const rules = first.sorted.flatMap((record) => (record.kind === 'faults' ? record.settings.rules : []));
+  await wait(baseFlightMs + Math.max(0, ...rules.map(({ delayMaxMs }) => delayMaxMs)));
   const settled = frame();
   if (!isBlocked(settled)) return null;
   const blocked = requestsIn(settled);
