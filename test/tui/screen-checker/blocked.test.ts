@@ -39,32 +39,35 @@ function randomFault({ random, preset: { configuration }, store }: User): string
   ]);
 }
 
-test.each(testSeeds([1, 3, 6, 7, 11, 20]))('user %i gets no answer after BLOCKED, and is told who is left behind', async (seed) => {
-  const user = await open(targets[seed % targets.length] ?? '', seed);
-  const { random } = user;
-  await user.wait(pick(random, [0, 1_000, 1_000, 1_000]));
-  for (let count = 0; count < actionCount; count++) {
-    // The fault comes before the request, or while it is under way.
-    const addFault = () => command(user, randomFault(user));
-    const isFaultFirst = pick(random, [true, false]);
-    await (isFaultFirst ? addFault() : propose(user));
-    await user.wait(random.between(0, 12));
-    await (isFaultFirst ? propose(user) : addFault());
-    await user.wait(pick(random, [0, 2, 5, 10, 30, 150, 150, 600, 1_500, 5_500]));
-    const { rows } = user.frame();
-    const story = (): string => [user.deeds.join(', '), rows[1], user.frame().rows[1], ''].join('\n');
-    for (const { shown, expected } of leaderFigures(rows[1] ?? '')) expect(shown, story()).toBe(expected);
-    // Waiting ends every state that passes by itself, so some users first add more faults.
-    const answered = count < (seed % 7) - 3 ? null : await answeredThoughBlocked(user);
-    if (answered === null) continue;
-    expect(answered.slice(0, 1), story()).toEqual([]);
-    expect(unnamedLaggards(user.frame()), story()).toEqual([]);
-    return;
-  }
-  await user.wait(10_000);
-  const frame = user.frame();
-  expect(unnamedLaggards(frame), `${user.deeds.join(', ')}\n${frame.rows[1]}\n`).toEqual([]);
-});
+test.each(testSeeds([1, 3, 6, 7, 11, 20]))(
+  'user %i gets no answer after BLOCKED, and is told who is left behind',
+  async (seed) => {
+    const user = await open(targets[seed % targets.length] ?? '', seed);
+    const { random } = user;
+    await user.wait(pick(random, [0, 1_000, 1_000, 1_000]));
+    for (let count = 0; count < actionCount; count++) {
+      // The fault comes before the request, or while it is under way.
+      const addFault = () => command(user, randomFault(user));
+      const isFaultFirst = pick(random, [true, false]);
+      await (isFaultFirst ? addFault() : propose(user));
+      await user.wait(random.between(0, 12));
+      await (isFaultFirst ? propose(user) : addFault());
+      await user.wait(pick(random, [0, 2, 5, 10, 30, 150, 150, 600, 1_500, 5_500]));
+      const { rows } = user.frame();
+      const story = (): string => [user.deeds.join(', '), rows[1], user.frame().rows[1], ''].join('\n');
+      for (const { shown, expected } of leaderFigures(rows[1] ?? '')) expect(shown, story()).toBe(expected);
+      // Waiting ends every state that passes by itself, so some users first add more faults.
+      const answered = count < (seed % 7) - 3 ? null : await answeredThoughBlocked(user);
+      if (answered === null) continue;
+      expect(answered.slice(0, 1), story()).toEqual([]);
+      expect(unnamedLaggards(user.frame()), story()).toEqual([]);
+      return;
+    }
+    await user.wait(10_000);
+    const frame = user.frame();
+    expect(unnamedLaggards(frame), `${user.deeds.join(', ')}\n${frame.rows[1]}\n`).toEqual([]);
+  },
+);
 
 describe('the oracle', () => {
   async function proposeAfter(target: string, ...faults: readonly string[]): Promise<User & Watch> {

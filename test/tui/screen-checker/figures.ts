@@ -144,9 +144,10 @@ export function figuresOf(frame: Frame): readonly Figure[] {
 const isDecree = ({ preset: { configuration } }: Recount): boolean =>
   configuration.log === undefined && configuration.guests === undefined;
 
+/** A step may tell that one node "hears no leader". That is no claim about the cluster. */
 export function leaderFigures(row: string): readonly Figure[] {
   const [named] = /\bleader [a-z]\d+|\bleads\b|\bwins ballot\b/.exec(row) ?? [];
-  return named === undefined ? [] : [rule('badge: leader', named, !/\bno leader\b/.test(row), 'no leader')];
+  return named === undefined ? [] : [rule('badge: leader', named, !/(?: {2}|· )no leader\b/.test(row), 'no leader')];
 }
 
 function badgeFigures({ text, colour }: Frame['badge'], truth: Truth): readonly Figure[] {

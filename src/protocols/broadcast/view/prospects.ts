@@ -18,8 +18,10 @@ export const broadcastProspects: Prospects = {
     );
     const typed = typedCommandOf(request, run);
     const isProposed = typed === null ? (run.slots.lastSlot ?? -1) >= printedBelow : typed.slot !== null;
-    const knowing = isProposed ? acceptorsToKnow(typed?.slot ?? printedBelow, run, links) : [];
-    if (learners.some((learner) => mayFetch({ learner, from: knowing }, run, links))) return true;
+    // A learner that catches up may already hold the votes for later slots.
+    const mayCatchUp = (learner: NodeId): boolean =>
+      mayFetch({ learner, from: acceptorsToKnow(appliedBelow(learner, run), run, links) }, run, links);
+    if (isProposed && learners.some(mayCatchUp)) return true;
     const clients = waitingClients(request, run);
     const getsValue = (leader: NodeId): boolean =>
       proposers.some(

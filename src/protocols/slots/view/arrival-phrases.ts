@@ -37,9 +37,11 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
         return `${names} ${verb('answer')} ${from} at once, without a new slot`;
       if (message.type === 'read' && sent?.type === 'heartbeat')
         return `${names} must check that it still leads, for ${from}'s read`;
-      return leader === null ? `${gets}, but nobody leads yet` : `${gets}, and ${form('has', 'have')} no answer yet`;
+      return `${gets}, and ${form('has', 'have')} no answer yet`;
     }
     case 'redirect':
+      if (message.leader !== null && leader === null)
+        return `${names} ${form('is', 'are')} referred to ${labelIn(run, message.leader)} by ${from}`;
       return message.leader === null
         ? `${names} must ask again: ${from} ${senderCount === 1 ? 'knows' : 'know'} no leader`
         : `${names} ${verb('hear')} from ${from} that ${labelIn(run, message.leader)} leads`;
