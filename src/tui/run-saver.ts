@@ -28,9 +28,12 @@ export type UserRequest = {
   readonly atMs: number;
   readonly request: SessionRequest | PlannedAction;
   readonly seenNetwork?: NetworkFaults | null;
+  /** How many events the dashboard had received by then. In a pause, many requests have the same time. */
+  readonly afterEvent?: number;
 };
 
-type SaveResult = { readonly isSaved: boolean; readonly text: string };
+/** `shellCommand` opens the file, and completes `text`. */
+type SaveResult = { readonly isSaved: boolean; readonly text: string; readonly shellCommand?: string };
 
 /** Writes the rest of a file, and closes it. `what` names its content for the user. */
 export function finishFile(file: NewFile, text: string, what: string): SaveResult {

@@ -77,12 +77,13 @@ describe('the run saver saves', () => {
   test("the user's faults and requests as a preset that loads", async () => {
     expect(await keep('preset', 'p.yaml')).toMatchObject({
       isSaved: true,
-      text: expect.stringMatching(/^Saved 2 actions\. Run them with: paxos-tui \S+p\.yaml$/),
+      text: 'Saved 2 actions. Run the file with:',
+      shellCommand: expect.stringMatching(/^paxos-tui \S+p\.yaml$/),
     });
     const loaded = await loadPreset(join(folder, 'p.yaml'), { presetsFolder: 'presets', overrides: [] });
     expect(loaded.ok && loaded.preset.events).toMatchObject([
-      { atMs: 750, action: kill },
-      { atMs: 775, action: { type: 'next-decree' } },
+      { atMs: 751, action: kill },
+      { atMs: 777, action: { type: 'next-decree' } },
     ]);
   });
 

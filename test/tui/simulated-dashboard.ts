@@ -6,6 +6,7 @@ import type { Session } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import type { OpenTargetResult } from '../../src/tui/commands/content.js';
+import type { RunSaver } from '../../src/tui/run-saver.js';
 import { CommandRunner } from '../../src/tui/runner.js';
 import type { HomeTarget } from '../../src/tui/state/menu.js';
 import { initialState } from '../../src/tui/state/state.js';
@@ -45,6 +46,7 @@ export async function openDashboardOn(
   name: string,
   openTarget: (to: HomeTarget) => Promise<OpenTargetResult>,
   wallClock = createHandClock(),
+  runSaver: RunSaver = async () => ({ isSaved: false, text: '' }),
 ) {
   const runner = new CommandRunner({
     screen: {} as Screen, // Only copy, suspend and redraw use the screen.
@@ -53,7 +55,7 @@ export async function openDashboardOn(
     openTarget,
     loadHomeEntries: async () => [],
     loadBugPage: (bug) => brokenVersionPage(bug, installation),
-    runSaver: async () => ({ isSaved: false, text: '' }),
+    runSaver,
     onError,
     onExit: () => {},
   });

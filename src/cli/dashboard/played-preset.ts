@@ -1,12 +1,14 @@
 /** `:save preset`: adds what the user has done to the run's own preset, as timed entries. */
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, parseDocument } from 'yaml';
+import { type Document, isSeq, parseDocument } from 'yaml';
 import { getOrAdd } from '../../collections/update.js';
 import type { PaceName } from '../../faults/pace.js';
 import { labelOf } from '../../paxos/configuration.js';
-import { presetNames } from '../../preset/load.js';
+import { recogniseFile } from '../../preset/foreign/file-kind.js';
+import { loadPreset, presetForMissingScript, presetNames } from '../../preset/load.js';
 import { applyOverrides } from '../../preset/overrides.js';
+import { durationMaxMs } from '../../preset/shapes/quantities.js';
 import { isPlannable, timedFaultsOf } from '../../preset/write-faults.js';
 import { customApp } from '../../protocols/log/core/apps/custom.js';
 import { loadEndsOf } from '../../schema/planned-requests.js';
@@ -24,29 +26,49 @@ import { isProtocolFile } from '../basics/run-options.js';
 type PlayedRun = Parameters<RunSaver>[1];
 
 /** `changes` are the settings that the user has overridden. */
-type SaveOptions = { readonly installation: Installation; readonly changes: readonly string[]; createFile(): NewFile };
+type SaveOptions = {
+  readonly installation: Installation;
+  readonly changes: readonly string[];
+  readonly fileName: string;
+};
+
+type PlayedEntries = {
+  readonly entries: ReturnType<typeof timedFaultsOf>;
+  readonly pace: PaceName;
+  /** These two count the user's actions. A late one came after the latest time that a preset can name. */
+  readonly keptCount: number;
+  readonly lateCount: number;
+};
 
 const playedTitleSuffix = ', as played';
 
 const notSaved = (text: string): Awaited<ReturnType<RunSaver>> => ({ isSaved: false, text });
 
+const notFromPreset = notSaved('Only a run that you opened from a preset can be saved as a preset.');
+
 export async function savePlayedPreset(
   run: PlayedRun,
-  { installation, changes, createFile }: SaveOptions,
+  { installation, changes, fileName }: SaveOptions,
 ): ReturnType<RunSaver> {
   const { openedTarget, userRequests } = run;
   const [first] = run.records;
-  if (openedTarget?.type !== 'preset' || !/^[^/]+$|\.ya?ml$/i.test(openedTarget.name) || first?.kind !== 'run')
-    return notSaved('Only a run that you opened from a preset can be saved as a preset.');
-  const { name, isSimulated } = openedTarget;
+  if (openedTarget?.type !== 'preset' || first?.kind !== 'run') return notFromPreset;
+  const name = presetForMissingScript(openedTarget.name);
   if (isProtocolFile(name)) return notSaved('A preset cannot name a protocol file. Save this run with :record.');
   const { presetsFolder, putInAddress } = installation;
   const source = (await presetNames(presetsFolder)).includes(name) ? path.join(presetsFolder, `${name}.yaml`) : name;
   const read = readUserFile(source, fileBytesMax.scenario);
   if (!read.ok) return notSaved(`${source}: ${read.reason}.`);
+  if (recogniseFile(source, read.text).kind !== 'yaml') return notFromPreset;
+  // The file may have been edited since the run began.
+  const loaded = await loadPreset(name, { presetsFolder, overrides: changes });
+  if (!loaded.ok) return notSaved(`Correct the preset, and save again: ${loaded.reason.replaceAll('\n', '; ')}`);
   const { preset } = first;
-  const { entries, pace } = playedEntriesOf(run, preset);
-  const leftOut = leftOutText(userRequests, preset, pace);
+  const played = playedEntriesOf(run, preset);
+  const { entries, pace } = played;
+  const leftOut = leftOutText(userRequests, preset, played);
+  if (entries.length === 0 && played.lateCount > 0)
+    return notSaved(`Nothing was saved.${leftOut} Save this run with :record.`);
   if (entries.length === 0)
     return notSaved(`There is nothing to save yet. Propose a value, kill a node or cut a link first.${leftOut}`);
 
@@ -54,6 +76,8 @@ export async function savePlayedPreset(
   writeOverrides(document, changes);
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const entry of entries) document.addIn(['faults'], document.createNode(entry, { flow: true }));
+  const faults = document.get('faults');
+  if (isSeq(faults)) faults.flow = false;
   const title = String(document.get('title'));
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
   // At another pace, the entries would meet other messages.
@@ -61,21 +85,23 @@ export async function savePlayedPreset(
   if (pace !== 'full' || document.has('headless')) document.set('headless', pace);
   document.set('seed', preset.seed);
 
-  const file = createFile();
-  const count = formatQuantity(userRequests.filter(({ request }) => isPlannable(request)).length, 'action');
-  const saved = finishFile(file, document.toString({ lineWidth: 0 }), count);
+  const text = document.toString({ lineWidth: 0 });
+  if (isProtocolFile(fileName) || recogniseFile(fileName, text).kind !== 'yaml')
+    return notSaved(`"${fileName}" would not open as a preset. Choose a name that ends in .yaml.`);
+  const file = installation.savePlace(fileName);
+  const count = formatQuantity(played.keptCount, 'action');
+  const saved = finishFile(file, text, count);
   if (!saved.isSaved) return saved;
-  if (putInAddress === undefined)
-    return { isSaved: true, text: `Saved ${count}.${leftOut} Run them with: ${commandOf(file, preset, isSimulated)}` };
-  const settings = [
-    ...changes.filter((each) => !/^\s*faults\b/.test(each)),
-    `faults=${JSON.stringify(document.get('faults'))}`,
-  ];
+  if (putInAddress === undefined) {
+    const shellCommand = commandOf(file, preset, openedTarget.isSimulated);
+    return { isSaved: true, text: `Saved ${count}.${leftOut} Run the file with:`, shellCommand };
+  }
+  const settings = [...changes.filter((each) => !/^\s*faults\b/.test(each)), `faults=${JSON.stringify(faults)}`];
   const words = [name, '--seed', String(preset.seed), '--pace', pace, ...settings.flatMap((each) => ['--set', each])];
   const problem = putInAddress(words);
   const link =
     problem === null
-      ? "This page's address is now a link that plays them."
+      ? "This page's address is now a link that plays the run."
       : `${problem}; run the file in a terminal with "paxos-tui FILE --sim".`;
   return { isSaved: true, text: `${saved.text} ${link}${leftOut}` };
 }
@@ -83,22 +109,48 @@ export async function savePlayedPreset(
 function playedEntriesOf(
   { records, userRequests, savedAtMs = 0, runningTime = new RunningTime() }: PlayedRun,
   preset: Preset,
-): { readonly entries: ReturnType<typeof timedFaultsOf>; readonly pace: PaceName } {
+): PlayedEntries {
   const clock = createPresetClock(records, preset, runningTime);
-  // Rounded up, so that an entry never comes before what the user had seen.
-  const presetMsOf = (atMs: number): number => Math.max(0, Math.ceil(clock.toPresetMs(atMs)));
-  const kept = userRequests.filter(({ request }) => isPlannable(request)).sort((a, b) => a.atMs - b.atMs);
-  const deeds = kept.map((deed) => ({ ...deed, atMs: presetMsOf(deed.atMs) }));
+  const round = createRounding(preset);
+  const plannable = userRequests.filter(({ request }) => isPlannable(request)).sort((a, b) => a.atMs - b.atMs);
+  const deeds = plannable
+    .map((deed) => ({ ...deed, atMs: round(clock.toPresetMs(deed.atMs)) }))
+    .filter(({ atMs }) => atMs <= durationMaxMs);
   const events = deeds.flatMap(({ atMs, request }) => (request.type === 'load' ? { atMs, action: request } : []));
-  const endMs = Math.max(presetMsOf(savedAtMs), deeds.at(-1)?.atMs ?? 0);
+  const endMs = Math.min(round(clock.toPresetMs(savedAtMs)), durationMaxMs);
   const ends = loadEndsOf({ ...preset, events }, endMs).map(({ atMs, action }) => ({ atMs, request: action }));
-  return { entries: timedFaultsOf([...deeds, ...ends], preset), pace: clock.paceAt(kept[0]?.atMs ?? 0) };
+  return {
+    entries: timedFaultsOf([...deeds, ...ends], preset),
+    pace: clock.paceAt(plannable[0]?.atMs ?? 0),
+    keptCount: deeds.length,
+    lateCount: plannable.length - deeds.length,
+  };
+}
+
+/**
+ * Turns rising times into whole milliseconds. An entry comes first in its millisecond, so every gap is made a little
+ * longer: an action then follows all that the user had seen of the one before. It never passes a planned event.
+ */
+function createRounding({ events }: Preset): (exactMs: number) => number {
+  let previousMs = 0;
+  let roundedMs = 0;
+  return (exactMs) => {
+    if (exactMs <= previousMs) return roundedMs;
+    const plannedMs = events.find(({ atMs }) => atMs > exactMs)?.atMs ?? Infinity;
+    roundedMs = Math.min(roundedMs + Math.floor(exactMs - previousMs) + 1, Math.ceil(plannedMs) - 1);
+    previousMs = exactMs;
+    return roundedMs;
+  };
 }
 
 const movedWords = { deliver: 'delivered', drop: 'dropped', duplicate: 'duplicated' } as const;
 
 /** Returns a sentence with a space before it, or nothing. */
-function leftOutText(requests: readonly UserRequest[], { configuration }: Preset, pace: PaceName): string {
+function leftOutText(
+  requests: readonly UserRequest[],
+  { configuration }: Preset,
+  { pace, lateCount }: PlayedEntries,
+): string {
   const receivers = new Map<string, string[]>();
   for (const { request } of requests)
     if (request.type === 'held')
@@ -109,6 +161,7 @@ function leftOutText(requests: readonly UserRequest[], { configuration }: Preset
     return `${formatQuantity(labels.length, 'message')} to ${whom} ${how} by hand`;
   });
   if (requests.some(({ request }) => request.type === 'pace' && request.pace !== pace)) parts.push('changes of pace');
+  if (lateCount > 0) parts.push(`${formatQuantity(lateCount, 'action')} after the first hour, where a preset ends`);
   return parts.length === 0 ? '' : ` Left out: ${parts.join('; ')}.`;
 }
 

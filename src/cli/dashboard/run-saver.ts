@@ -55,7 +55,8 @@ export function createRunSaver(
     if (first?.kind !== 'run') return nothingToSave;
     const name = path.basename(first.preset.name).replace(/[^\w.-]+/g, '-');
     const stamp = new Date().toISOString().slice(0, 19).replace(/[:.]/g, '-');
-    const createFile = (): NewFile => installation.savePlace(file ?? `${name}-${stamp}.${fileExtensions[what]}`);
+    const fileName = file ?? `${name}-${stamp}.${fileExtensions[what]}`;
+    const createFile = (): NewFile => installation.savePlace(fileName);
     if (what === 'recording') return saveRecording(createFile, run.readAllRecords);
     if (what === 'html') return savePage(createFile, run.readAllRecords, installation);
     if (what === 'csv') {
@@ -69,7 +70,7 @@ export function createRunSaver(
     }
     if (what === 'preset') {
       const changes = run.openedTarget === null ? [] : runOverridesOf(run.openedTarget);
-      return savePlayedPreset(run, { installation, changes, createFile });
+      return savePlayedPreset(run, { installation, changes, fileName });
     }
     const made =
       what === 'scenario'

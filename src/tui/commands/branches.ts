@@ -18,7 +18,7 @@ export function branchRun(context: CommandContext, fromEvent: number): void {
   const event = feed.receivedCount;
   const atMs = left.timeline.timeOf(event);
   run.otherBranch = { feed: left, userRequests, event, atMs };
-  run.userRequests = userRequests.filter((request) => request.atMs <= atMs);
+  run.userRequests = userRequests.filter((request) => request.atMs <= atMs && (request.afterEvent ?? 0) < fromEvent);
   store.showBranch(feed, { event, atMs, otherBranch: left });
   const text =
     `This branch is a copy of the run up to event ${event}. Make a change, such as killing a node, and press s to ` +

@@ -37,13 +37,15 @@ export async function saveRun(context: CommandContext, asked: SaveRequest): Prom
   });
   unreportedSaves.set(save, false);
   save.catch(() => unreportedSaves.delete(save)); // The caller reports the error.
-  const { isSaved, text: told } = await save;
+  const { isSaved, text: told, shellCommand } = await save;
   unreportedSaves.set(save, true);
   // The screen of a run that is closing shows no notice.
   await context.pendingWork;
   if (context.isQuitting) return;
-  unreportedSaves.delete(save);
-  store.dispatch({ type: 'say', text: told, tone: isSaved ? 'info' : 'error' });
+  // The command is needed in the shell, so it is printed there too.
+  if (shellCommand === undefined) unreportedSaves.delete(save);
+  if (isSaved && wish.what === 'preset') store.dispatch({ type: 'say-until-key', text: told, shellCommand });
+  else store.dispatch({ type: 'say', text: told, tone: isSaved ? 'info' : 'error' });
 }
 
 export async function saveLog({ store, run, savePlace }: CommandContext): Promise<void> {
