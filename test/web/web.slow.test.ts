@@ -280,6 +280,43 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       expect(readFileSync(await download(command, name), 'utf8')).toContain(content);
   });
 
+  test('the link of a saved run decides the same value in a fresh page', async () => {
+    const value = `it's "thé" #1 %41`;
+    await page.load('#run3 --pace full --seed 5 --set nodes.acceptors=5', 'DECIDED');
+    await page.enter(':', 'kill a5');
+    await page.see('killed');
+    await page.enter('p', value);
+    await page.see(`DECIDED ${value}`);
+    await download('save preset', 'calm.yaml');
+    expect(await page.see('is now a link')).toContain(`DECIDED ${value}`);
+    const link = String(await browser.evaluate('location.hash'));
+    expect(link).toMatch(/^#[\w%.,:=-]+$/);
+    expect(await page.load(link, `DECIDED ${value}`)).toMatch(/seed 5[\s\S]*a5.*killed/);
+
+    await page.enter('p', 'чай');
+    await page.see('DECIDED чай');
+    await download('save preset', 'longer.yaml');
+    const screen = await page.load(String(await browser.evaluate('location.hash')), 'DECIDED чай');
+    expect(screen).toContain('decree 2');
+  });
+
+  test('a run that is too long for a link says so, and is saved as a file only', async () => {
+    await page.load('#run --pace full', 'DECIDED');
+    const address = await browser.evaluate('location.hash');
+    for (const name of ['one', 'two', 'three']) {
+      await page.enter('p', `${name}${'é'.repeat(450)}`);
+      await page.see(`DECIDED ${name}`);
+    }
+    const file = await download('save preset', 'long.yaml');
+    expect((await page.screen()).replace(/\s+/g, ' ')).toMatch(
+      /This run is too long for a link \(8,\d{3} characters; the limit is 8,000\); run the file in a terminal/,
+    );
+    expect(await browser.evaluate('location.hash')).toBe(address);
+    const run = start(['sim', file]);
+    expect((await run.exit).code, run.stderr()).toBe(0);
+    expect(run.stdout()).toContain('as expected: three');
+  });
+
   test('the slowest pace goes step by step', async () => {
     await page.open('#run3 --pace slow', 'run3 · simulation');
     await page.press('-');
