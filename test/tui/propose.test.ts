@@ -7,6 +7,7 @@ import { nodeNamed, nodesOf } from '../../src/tui/state/facts.js';
 import { factsOf, feedOf, footerRows, presetNamed, press, stateAt, headline } from './scene.js';
 import { createWorldSession } from './world-session.js';
 import { clientRequestCell } from '../../src/protocols/decrees/view/cells.js';
+import { openDashboard } from './simulated-dashboard.js';
 
 async function openRun(preset: string, atMs: number) {
   const session = createWorldSession(await presetNamed(preset));
@@ -273,4 +274,14 @@ describe('a value that cannot get through', () => {
     run.wait(15_000);
     expect(run.sentence()).toMatch(/^DECIDED 5 {2}.*l2 is down/);
   });
+});
+
+test('a preset that is about to propose does not ask the user to', async () => {
+  const headerOf = async (...overrides: string[]): Promise<string> => {
+    const { pass, header } = await openDashboard('adopt', 1, false, undefined, overrides);
+    await pass(2_800);
+    return header();
+  };
+  expect(await headerOf('faults=[]')).toContain('press p');
+  expect(await headerOf()).not.toContain('press p');
 });
