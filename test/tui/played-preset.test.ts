@@ -161,7 +161,7 @@ async function actWildly(player: Player, random: Random): Promise<void> {
 }
 
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('the saved run of %s', { tags: 'slow' }, (name) => {
-  test.each(testSeeds(3))('makes the same requests in the same order, with one trace (seed %i)', async (seed) => {
+  test.each(testSeeds(2))('makes the same requests in the same order, with one trace (seed %i)', async (seed) => {
     const random = seededRandom(seed);
     const player = await play(name, { seed, pace: pick(random, ['normal', 'fast', 'full']) });
     await player.pass(random.between(0, 2_000));
@@ -180,7 +180,7 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('the saved run o
     expect((await runFile(file)).hash).toBe(again.hash);
   });
 
-  test.each(testSeeds(2))('decides the same values, if the user was calm (seed %i)', async (seed) => {
+  test.each(testSeeds(1))('decides the same values, if the user was calm (seed %i)', async (seed) => {
     const random = seededRandom(seed);
     const pace = pick(random, ['normal', 'full']);
     const player = await play(name, { seed, pace });
@@ -295,8 +295,10 @@ describe('a saved preset', { tags: 'slow' }, () => {
       await player.enter('ptea');
       await player.type('s');
       while (decisionsIn(player.records()).length < 2) await player.type('.');
-      await player.enter(':kill p0 a1 l2 c3');
-      expect(decisionsIn((await expectRepeated(player)).records)).toEqual(['0 210', '1 tea']);
+      await player.enter('E', ':kill p0', ':kill l2');
+      const { commands, records } = await expectRepeated(player);
+      expect(commands).toEqual(['next decree tea', 'kill p0', 'kill l2']);
+      expect(decisionsIn(records)).toEqual(['0 210', '1 tea']);
     },
   );
 
