@@ -4,7 +4,7 @@ teaches: A client appends the letters a to l while two leaders die. The last rea
 lesson: 41
 f: 2
 clients:
-  - pause: 500ms
+  - pause: 400ms
     lanes:
       - - append A a
         - append A b
@@ -18,10 +18,10 @@ clients:
         - append A j
         - append A k
         - append A l
-        - get A
 faults:
-  - { at: 2s, do: kill leader }
-  - { at: 5s, do: kill leader }
+  - { at: 1500ms, do: kill leader }
+  - { at: 4500ms, do: kill leader }
+  - { at: 10s, do: propose get A }
 pace: fast
 headless: fast
 expect: { outcome: answered, within: 30s }

@@ -13,6 +13,7 @@ import { listPresets } from '../../src/preset/list.js';
 import { createWorld, loopbackPace } from '../../src/sim/world/world.js';
 import { testSeeds } from '../seeds.js';
 import { presetNamed, presetsFolder } from './judged.js';
+import { timeLimitMsOf } from '../../src/schema/planned-requests.js';
 
 /** A few seeds are enough: other tests run these presets, or scaled-down copies, with many seeds. */
 const seeds = testSeeds(1);
@@ -35,9 +36,9 @@ describe('presets', () => {
         },
       });
       const isSettled = (): boolean => expectation.state(world.nowMs()).state !== 'open';
-      world.runUntil(isSettled, { atMs: preset.expect.withinMs, events: 1_000_000 });
+      world.runUntil(isSettled, { atMs: timeLimitMsOf(preset), events: 1_000_000 });
       const { state, violations, unknown } = judge.verdict();
-      const end = { seed, ...expectation.state(preset.expect.withinMs), verdict: state, violations, unknown };
+      const end = { seed, ...expectation.state(timeLimitMsOf(preset)), verdict: state, violations, unknown };
       expect(end).toMatchObject({ seed, state: 'held', verdict: 'holds', violations: [], unknown: [] });
       const { progress, checked } = judge.finish({ kind: 'over', reason: 'the test is over' }).verdict;
       const wanted = preset.expect.outcome === 'undecided' ? 'blocked' : 'holds';
