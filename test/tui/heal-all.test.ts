@@ -263,3 +263,15 @@ describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('after a random 
     expect(unansweredRequests(run.records)).not.toEqual([]);
   });
 });
+
+test.each(['wipe a2', 'kill a2'])(
+  'H says that it cannot help a lost disk, after "%s" too',
+  { tags: 'slow' },
+  async (fault) => {
+    const { store, type, pass } = await openDashboard('run3');
+    for (const line of ['wipe a1', fault]) await type(':', ...line, 'enter');
+    await pass(500);
+    await type('H');
+    expect(footerRows(store.state, store.facts).join(' ')).toMatch(/H cannot bring back the disks? of a1.* S /);
+  },
+);

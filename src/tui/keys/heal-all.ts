@@ -6,6 +6,7 @@ import { formatList, formatQuantity } from '../../views/words/words.js';
 import { heldMessageRequest } from '../screens/fault-panel.js';
 import type { RunFacts } from '../state/facts.js';
 import { currentNodeFault, isDead, nodeFaultsInForce } from '../state/faults-in-force.js';
+import { lostDiskAdvice } from '../state/lost-disks.js';
 import { expectedHeldMessages, expectedNetworkFaults, expectedNodes } from '../state/pending-requests.js';
 import {
   askQuestion,
@@ -24,16 +25,20 @@ type Repair = { readonly requests: readonly SessionRequest[]; readonly text: str
 
 export const mayHealAll: Permission = (state, facts) =>
   mayControl(state, facts) ??
-  (repairsOf(state, facts).length === 0 ? 'There is nothing to heal: no fault is in force.' : null);
+  (repairsOf(state, facts).length === 0
+    ? (lostDiskAdvice(facts) ?? 'There is nothing to heal: no fault is in force.')
+    : null);
 
 /** Asks first if a restart is unsafe, as the key r does. */
 export function healAll(state: State, facts: RunFacts): Transition {
   const repairs = repairsOf(state, facts);
   const { undoableChange } = healNetwork(state, facts);
+  const done = repairs.map(({ text }) => text).join('; ');
+  const advice = lostDiskAdvice(facts);
   const command: ScreenCommand = {
     type: 'requests',
     requests: repairs.flatMap(({ requests }) => requests),
-    doneText: `All faults have ended: ${repairs.map(({ text }) => text).join('; ')}.`,
+    doneText: advice === null ? `All faults have ended: ${done}.` : `The other faults have ended. ${advice}`,
     releasesRest: true,
     ...(undoableChange && { undoableChange }),
   };
