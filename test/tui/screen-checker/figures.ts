@@ -60,9 +60,10 @@ const firstRow: Readings<Truth> = {
   'first row: clock': [/ (\d+:\d\d)$/, ({ nowMs }) => clockText(nowMs, 0)],
 };
 
-function learnedShare(truth: Truth): string {
-  const reportedCount = truth.requests.filter(({ client }) => client !== null).length;
-  return `${answeredCount(truth)} of ${countText(Math.max(truth.requests.length, reportedCount + truth.plannedCount))}`;
+export function learnedShare({ requests, plannedCount }: Recount): string {
+  const reportedCount = requests.filter(({ client }) => client !== null).length;
+  const total = Math.max(requests.length, reportedCount + plannedCount);
+  return `${countText(answered(requests).length)} of ${countText(total)}`;
 }
 
 const secondRow: Readings<Truth> = {

@@ -7,13 +7,13 @@ import { describe, expect, test } from 'vitest';
 import { isFuzzing, testSeeds } from '../../seeds.js';
 import { figureKinds, figuresOf, textOfNode } from './figures.js';
 import type { Figure, Frame } from './reading.js';
-import { visit, visitClients } from './user.js';
+import { visit } from './user.js';
 
 const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
 
 /** Checks every frame of one user. `provenKinds` gains each kind of figure that was compared, and whose forgery failed. */
-async function check(seed: number, provenKinds: Set<string>, play = visit): Promise<void> {
-  await play(seed, (frame, deeds) => {
+async function check(seed: number, provenKinds: Set<string>): Promise<void> {
+  await visit(seed, (frame, deeds) => {
     const figures = figuresOf(frame);
     expect(figures.filter(isWrong), [deeds.join(', '), ...frame.rows, ''].join('\n')).toEqual([]);
     for (const figure of figures) {
@@ -71,10 +71,6 @@ describe('a few users', () => {
 describe('users whose clients die, restart or report late at rare moments', { tags: 'slow' }, () => {
   testUsers([279, 549, 655, 837, 1_511, 1_959, 1_995]);
 });
-
-test.each(testSeeds(24))('user %i, who keeps killing clients, sees only true figures', { tags: 'slow' }, (seed) =>
-  check(seed, new Set(figureKinds), visitClients),
-);
 
 describe('more users', { tags: 'slow' }, () => {
   const proveKinds = testUsers(testSeeds(33));

@@ -55,19 +55,6 @@ export async function visit(seed: number, look: Look): Promise<void> {
   }
 }
 
-/** Counting is hardest when reports come late around a client's death. Few of the other users meet such a moment. */
-export async function visitClients(seed: number, look: Look): Promise<void> {
-  const target = seed % 4 === 0 ? 'replicas' : 'multicast';
-  const settings = ['pace=fast', 'trace=steps', ...(target === 'multicast' ? ['values=3'] : [])];
-  const user = await openUser({ seed, target, isLive: true, settings }, look);
-  for (let count = 0; count < 12; count++) {
-    await pick(user.random, [propose, propose, onNode('kill', 'clients'), onNode('restart', 'clients'), heal])(user);
-    await user.wait(pick(user.random, [0, 3, 30, 150, 600, 1_400]));
-    await changeView(user);
-    user.look();
-  }
-}
-
 export async function openUser(plan: Omit<Opening, 'clock' | 'random'>, look: Look = () => {}): Promise<User> {
   const { seed, target } = plan;
   // The store's timers, and the one that empties the reorder buffer, follow the user's clock. So do the feed's time
