@@ -205,6 +205,13 @@ test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number
     [8, 5],
   ],
   [
+    'a line at the very time of a restart answers the older value',
+    'broadcast',
+    [step(10, [invoke(1, 'a')]), dies(20), step(20, [invoke(1, 'a')], boot(2)), prints(20, 0, ['a'])],
+    [1, 1, 0],
+    [10],
+  ],
+  [
     'a late line answers the value that waited at its time',
     'broadcast',
     [...submittedTwice, step(50, [], boot(3)), prints(40, 0, ['a'])],

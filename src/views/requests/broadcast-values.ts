@@ -83,8 +83,12 @@ export class BroadcastValues {
   #printFirst({ id, text, atMs }: Print, ledger: Ledger): FirstPrint {
     const wasAsked = ({ askedAtMs }: ClientRequest): boolean => askedAtMs <= atMs;
     const wasWaiting = (request: ClientRequest): boolean => wasAsked(request) && atMs <= (request.endedAtMs ?? atMs);
-    const waiting = this.waiting.take(text, wasAsked);
-    const request = waiting ?? this.givenUp.take(text, wasWaiting) ?? this.givenUp.take(text, wasAsked);
+    // A simulated client can end, and submit its values again, at the very time of the print.
+    const waiting =
+      this.waiting.take(text, ({ askedAtMs }) => askedAtMs < atMs) ??
+      this.givenUp.take(text, wasWaiting) ??
+      this.waiting.take(text, wasAsked);
+    const request = waiting ?? this.givenUp.take(text, wasAsked);
     if (request === null) ledger.answerUnknown(null, atMs);
     else ledger.answer(request, atMs);
     const print = { id, text, atMs, request };
@@ -97,7 +101,7 @@ export class BroadcastValues {
     const index = this.#indexOfLine(id);
     const first = index >= 0 ? this.firstPrints[index] : undefined;
     if (first === undefined || first.atMs <= atMs) return;
-    if (first.request !== null && atMs < first.request.askedAtMs) {
+    if (first.request !== null && atMs <= first.request.askedAtMs) {
       this.#answerOlderRequest(first, atMs, ledger);
       return;
     }
@@ -129,7 +133,7 @@ export class BroadcastValues {
     if (spare !== null) this.#matchAgain(spare, ledger);
   }
 
-  /** The line was printed at `atMs`, before its request began. So it was for an equal value that was given up. */
+  /** The line was printed at `atMs`, too early for its request. So it was for an equal value that was given up. */
   #answerOlderRequest(first: FirstPrint, atMs: number, ledger: Ledger): void {
     const { id, text, request } = first;
     const hasOlder = this.givenUp.listOf(text).some(({ askedAtMs }) => askedAtMs <= atMs);
