@@ -25,7 +25,7 @@ function runFor({ world }: Cluster, ms: number): void {
 
 /** Returns a cluster that has just answered a write, and its leader. */
 function serving(seed: number, machines: CreateMachine = createMachine): Cluster & { readonly leader: NodeId } {
-  const cluster = startCluster({ lanes: [[['put a 1']]], afterMs: 500 + 13 * seed, seed, machines });
+  const cluster = startCluster({ lanes: [[['put a 1']]], afterMs: 500 + 13 * (seed % 200), seed, machines });
   runToAnswers(cluster, 1);
   return { ...cluster, leader: leadersOf(cluster)[0] ?? client };
 }
