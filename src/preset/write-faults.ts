@@ -11,7 +11,12 @@ import { isWorkRequest } from '../schema/work-request.js';
 type Deed = SessionRequest | TimedAction;
 type PlannableDeed = TimedAction | Extract<SessionRequest, { type: 'faults' }>;
 /** `seenNetwork` is what the user's screen showed. */
-type TimedDeed = { readonly atMs: number; readonly request: Deed; readonly seenNetwork?: NetworkFaults | null };
+type TimedDeed = {
+  readonly atMs: number;
+  readonly request: Deed;
+  readonly seenNetwork?: NetworkFaults | null;
+  readonly wakesNode?: boolean;
+};
 type TimedFault = { readonly at: string } & (
   | { readonly do: string; readonly client?: string }
   | { readonly heal: true }
@@ -47,7 +52,9 @@ export function timedFaultsOf(deeds: readonly TimedDeed[], preset: Preset): read
       const before = network;
       if (change !== null) network = faultsAfter(change, before);
       if (planned.includes(deed) || !isPlannable(request)) return [];
-      const actions = isNetworkChange(request) ? changesBetween(before, network) : [request];
+      const actions: TimedAction[] = isNetworkChange(request) ? [...changesBetween(before, network)] : [request];
+      // In a simulation, a planned stop does not resume its node, and the traces of old presets depend on that.
+      if (request.type === 'stop' && deed.wakesNode) actions.unshift({ type: 'resume', node: request.node });
       return actions.map((action) => entryOf(`${atMs}ms`, action, preset));
     });
 }

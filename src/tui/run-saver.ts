@@ -28,6 +28,8 @@ export type UserRequest = {
   readonly atMs: number;
   readonly request: SessionRequest | PlannedAction;
   readonly seenNetwork?: NetworkFaults | null;
+  /** Set for the stop of a paused node, which resumes it first. */
+  readonly wakesNode?: boolean;
   /** How many events the dashboard had received by then. In a pause, many requests have the same time. */
   readonly afterEvent?: number;
 };

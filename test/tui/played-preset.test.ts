@@ -239,6 +239,12 @@ describe('a saved preset', { tags: 'slow' }, () => {
     expect((await runFile(file)).outcome.state).toBe('held');
   });
 
+  test('resumes a paused node before its stop, as the key does', async () => {
+    const player = await playSettled('run3');
+    await player.enter(':pause a1', ':stop a1', ':stop a2');
+    expect((await expectRepeated(player)).commands).toEqual(['pause a1', 'resume a1', 'stop a1', 'stop a2']);
+  });
+
   test('can be played and saved again', async () => {
     const first = await playSettled('run3', { set: ['nodes.acceptors=5'] });
     await first.enter(':cut a5', 'ptea');

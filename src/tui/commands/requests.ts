@@ -71,10 +71,11 @@ function sendNow(
   request: SessionRequest,
 ): { readonly answered: Promise<SessionAnswer>; readonly sent: UserRequest } {
   const seenNetwork = run.feed.cluster.faultSettings;
+  const wakesNode = request.type === 'stop' && run.feed.cluster.nodes.get(request.node)?.processState === 'paused';
   const afterEvent = run.feed.receivedCount;
   const answered = sendInOrder(run, request);
   // A simulation moves its clock on when it takes the request.
-  return { answered, sent: { atMs: runNowMs(run), request, seenNetwork, afterEvent } };
+  return { answered, sent: { atMs: runNowMs(run), request, seenNetwork, wakesNode, afterEvent } };
 }
 
 /** A restart waits for the real process to end. Later requests about that process must not overtake it. */
