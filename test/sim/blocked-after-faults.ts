@@ -102,7 +102,7 @@ function remedyOf(sentence: string, { view }: BlockedReason, world: World, fault
     Object.assign(faults, { rules: [], groups: [] });
     return 'the network is whole again';
   }
-  if (/propose one/.test(reason)) return 'somebody asks';
+  if (/has a value to submit$/.test(reason)) return 'somebody asks';
   const isNamed = ({ label }: { readonly label: string }): boolean => new RegExp(`\\b${label}\\b`).test(reason);
   const back: string[] = [];
   for (const node of [...view.nodes.values()].filter(isNamed)) {

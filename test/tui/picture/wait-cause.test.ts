@@ -202,7 +202,7 @@ test('a value that is typed during the startup is not followed by a start of Pax
 
 test.each([
   ['run3', 'Type a value, such as 99."'],
-  ['run2', 'picks the proposer'],
+  ['run2', 'To send it to proposer p2'],
 ])('an empty proposal in %s offers only proposers that exist', async (preset, hint) => {
   const run = await openDashboard(preset);
   await run.type('p', 'enter');
