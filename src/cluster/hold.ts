@@ -17,6 +17,8 @@ type ClusterHoldOptions = {
 export class ClusterHold {
   /** Outside a user's pause: the clock stands still <=> `#holdCount` > 0. */
   #holdCount = 0;
+  /** Resolves when the workers have heard of the latest hold, and have said how far they had read the clock. */
+  #heard: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: ClusterHoldOptions) {}
 
@@ -24,8 +26,10 @@ export class ClusterHold {
     this.#holdCount++;
     this.updateClock();
     try {
-      await this.options.rollCall.complete();
+      await Promise.all([this.#heard, this.options.rollCall.complete()]);
       await isReady();
+      // The hold has begun again if a user's pause has ended meanwhile.
+      await this.#heard;
     } finally {
       this.#holdCount--;
       this.updateClock();
@@ -34,7 +38,7 @@ export class ClusterHold {
 
   /** Call it at the end of a user's pause too, which a hold may outlast. */
   updateClock(): void {
-    const { supervisor, runtimeSettings, plannedFaults } = this.options;
+    const { supervisor, runtimeSettings, plannedFaults, rollCall } = this.options;
     const isHeld = this.#holdCount > 0;
     if (supervisor.phase === 'closed' || runtimeSettings.isPausedByUser) return;
     if (isHeld === runtimeSettings.runningClock.isPaused) return;
@@ -47,6 +51,7 @@ export class ClusterHold {
           worker.send({ type: 'running-clock', clock: runtimeSettings.runningClock, isStep: false });
     };
     runtimeSettings.changeRunningClock(isHeld ? 'paused' : 'resumed', { isHold: true, beforeRecord });
-    if (!isHeld) faults?.runDueEvents();
+    if (isHeld) this.#heard = rollCall.whenAnswered();
+    else faults?.runDueEvents();
   }
 }

@@ -8,7 +8,9 @@ import type { RecordMerge } from '../run/record-merge.js';
 type CalledWorker = {
   readonly watermarkMs: number;
   readonly owesAnswer: boolean;
+  readonly isAnswerAwaited: boolean;
   call(nowMs: number): void;
+  whenAnswered(nowMs: number): Promise<void>;
   callUnlessSending(nowMs: number): void;
   noteSilence(ms: number): void;
 };
@@ -37,6 +39,16 @@ export class RollCall {
     return new Promise((resolve) => this.merge.inTurn(nowMs, resolve));
   }
 
+  /**
+   * Resolves when each worker has read all frames so far, unless it is paused, has ended or hangs. `complete` does not
+   * show that, since the records of a worker that has read nothing move its watermark too.
+   */
+  async whenAnswered(): Promise<void> {
+    const nowMs = this.nowMs();
+    this.#planRound();
+    await Promise.all([...this.workers].map((worker) => worker.whenAnswered(nowMs)));
+  }
+
   #planRound(): void {
     if (this.#timer !== null) return;
     const dueAtMs = this.#roundAtMs + Math.max(intervalMs.min, intervalMs.perWorker * this.workers.size);
@@ -46,14 +58,17 @@ export class RollCall {
   #round(): void {
     this.#timer = null;
     const { newestAtMs } = this.merge;
-    if (newestAtMs === null) return;
+    const isAnswerAwaited = [...this.workers].some((worker) => worker.isAnswerAwaited);
+    if (newestAtMs === null && !isAnswerAwaited) return;
     const nowMs = this.nowMs();
     const passedMs = Math.min(nowMs - this.#roundAtMs, roundMaxMs);
     this.#roundAtMs = nowMs;
     for (const worker of this.workers) {
       if (worker.owesAnswer) worker.noteSilence(passedMs);
-      else if (worker.watermarkMs < newestAtMs) worker.callUnlessSending(nowMs);
+      else if (worker.isAnswerAwaited) worker.call(nowMs);
+      else if (worker.watermarkMs < (newestAtMs ?? 0)) worker.callUnlessSending(nowMs);
     }
+    if (isAnswerAwaited) this.#planRound();
     this.merge.advance();
   }
 }

@@ -19,7 +19,10 @@ export const silenceMaxMs = 1_000;
 export class WorkerRecords {
   readonly #source: RecordSource;
   #link: WorkerLink | null = null;
+  /** 0 until the first call on the present link. */
   #calledAtMs = 0;
+  /** The calls for which a newer record is no answer. Empty unless the source is awaited. */
+  readonly #awaitedCalls = new Set<{ readonly atMs: number; resolve(): void }>();
   #silenceMs = 0;
   #wasSpared = false;
   /** Read a round ago. What a worker that has just woken up has sent since may still be in its socket. */
@@ -44,7 +47,11 @@ export class WorkerRecords {
   }
 
   get owesAnswer(): boolean {
-    return this.#source.isAwaited && this.#calledAtMs > this.watermarkMs;
+    return this.#source.isAwaited && this.#calledAtMs > (this.isAnswerAwaited ? 0 : this.watermarkMs);
+  }
+
+  get isAnswerAwaited(): boolean {
+    return this.#awaitedCalls.size > 0;
   }
 
   /** An open call may be lost with the previous link, so it is made again. */
@@ -64,6 +71,7 @@ export class WorkerRecords {
   excuse(dueCount = this.options.dueCount()): void {
     if (dueCount > this.#nextSequence) this.#noteMissing();
     this.#source.isAwaited = false;
+    this.#resolveCallsUntil(Number.POSITIVE_INFINITY);
     this.options.rollCall.merge.advance();
   }
 
@@ -83,6 +91,13 @@ export class WorkerRecords {
     this.send({ type: 'roll-call', atMs: nowMs });
   }
 
+  /** Calls the worker. Resolves when it has answered, or is excused. */
+  async whenAnswered(nowMs: number): Promise<void> {
+    if (!this.#source.isAwaited) return;
+    this.call(nowMs);
+    await new Promise<void>((resolve) => this.#awaitedCalls.add({ atMs: nowMs, resolve }));
+  }
+
   /**
    * Records that are on their way will move the watermark anyway. And if the worker died with a call unread, the kernel
    * would reset its connection, and drop them. They may never come, so a silent worker is spared for one round only.
@@ -96,6 +111,7 @@ export class WorkerRecords {
   handleAnswer(calledAtMs: number): void {
     this.expect();
     this.#source.watermarkMs = Math.max(this.watermarkMs, calledAtMs);
+    this.#resolveCallsUntil(calledAtMs);
     this.options.rollCall.merge.advance();
   }
 
@@ -114,6 +130,14 @@ export class WorkerRecords {
     this.options.rollCall.workers.delete(this);
     this.#source.isClosed = true;
     this.excuse();
+  }
+
+  #resolveCallsUntil(atMs: number): void {
+    for (const call of this.#awaitedCalls) {
+      if (call.atMs > atMs) return;
+      this.#awaitedCalls.delete(call);
+      call.resolve();
+    }
   }
 
   #noteMissing(): void {

@@ -1,7 +1,9 @@
 /** When the supervisor calls the roll, and for how long it waits. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { ClusterHold } from '../../../src/cluster/hold.js';
 import { Backpressure } from '../../../src/cluster/run/backpressure.js';
 import { mergeBounds, RecordMerge } from '../../../src/cluster/run/record-merge.js';
+import { RuntimeSettings } from '../../../src/cluster/workers/conditions.js';
 import { RollCall } from '../../../src/cluster/workers/roll-call.js';
 import { silenceMaxMs, WorkerRecords } from '../../../src/cluster/workers/worker-records.js';
 
@@ -24,7 +26,7 @@ function start({ dueCount = (): number => 0, hasWaitingFrames = false } = {}) {
   silent.expect();
   let sequence = 0;
   const report = (line: string) => busy.add([{ sequence: sequence++, atMs: Date.now() } as never], [line]);
-  return { passed, send, report, answer: () => silent.handleAnswer(send.mock.lastCall?.[0].atMs) };
+  return { rollCall, silent, passed, send, report, answer: () => silent.handleAnswer(send.mock.lastCall?.[0].atMs) };
 }
 
 test('a record waits for one answer, and a cluster at rest is not called', () => {
@@ -70,3 +72,25 @@ test.each([
   vi.advanceTimersByTime(60_000);
   expect(passed).toEqual(expected);
 });
+
+test.each(['answers', 'hangs', 'answers on a new link'])(
+  'a hold outlasts the records of a worker that has not heard of it, until it %s',
+  async (end) => {
+    const { rollCall, silent, send, answer } = start();
+    const runtimeSettings = new RuntimeSettings({} as never, 'full', { add() {}, nowMs: Date.now });
+    const supervisor = { workers: () => [] } as never;
+    const hold = new ClusterHold({ supervisor, runtimeSettings, rollCall, plannedFaults: () => null });
+    void hold.holdUntil(async () => {});
+    silent.add([{ sequence: 0, atMs: Date.now() + 1 } as never], ['newer']);
+    if (end === 'answers on a new link') {
+      send.mockClear();
+      silent.attachLink({ hasWaitingFrames: () => false } as never);
+    }
+    await vi.advanceTimersByTimeAsync(silenceMaxMs / 2);
+    expect(runtimeSettings.runningClock.isPaused).toBe(true);
+    expect(send).toHaveBeenCalled();
+    if (end !== 'hangs') answer();
+    await vi.advanceTimersByTimeAsync(end === 'hangs' ? silenceMaxMs : 0);
+    expect(runtimeSettings.runningClock.isPaused).toBe(false);
+  },
+);
