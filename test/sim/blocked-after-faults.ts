@@ -3,6 +3,8 @@
  * names what is missing, such as a node or a disk. The cluster must continue once exactly that is supplied.
  */
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
+import { obstacleCause } from '../../src/checker/blocked/obstacle-text.js';
+import type { Obstacle } from '../../src/checker/verdict/obstacle.js';
 import type { Random } from '../../src/faults/random.js';
 import { seededRandom } from '../../src/faults/random.js';
 import { type FaultRule, type FaultSettings, noFault } from '../../src/faults/settings.js';
@@ -62,7 +64,7 @@ export function goOnWithWhatIsMissing({ preset, seed, fold, ask, isServed }: Clu
     });
     if (served || remedies === remediesMax) return { seed, isServed: served, told };
     const sentence = obstacles.reasonText() ?? 'nothing';
-    const remedy = remedyOf(sentence, obstacles, world, faults);
+    const remedy = remedyOf(obstacles, world, faults);
     told.push(`${sentence} -> ${remedy}`);
     if (remedy === 'nothing helps') return { seed, isServed: false, told };
     if (remedy === 'somebody asks') ask(world, random);
@@ -93,19 +95,32 @@ function hurt(world: World, { configuration }: Preset, random: Random): FaultSet
   return { seed: 0, rules, groups };
 }
 
-/** Repairs only what the sentence names: restarts or resumes the named nodes, or heals the network. */
-function remedyOf(sentence: string, { view }: BlockedReason, world: World, faults: FaultSettings): string {
-  const reason = sentence.replace(/^.* is chosen, but /, '');
-  const blamesNetwork = /partition|cut links|network|can(?:not)? reach|cannot hear from any node/.test(reason);
-  if (blamesNetwork && faults.rules.length + faults.groups.length > 0) {
+function blamesNetwork(obstacle: Obstacle): boolean {
+  if ('cutOff' in obstacle) return obstacle.cutOff !== null;
+  return 'barrier' in obstacle || obstacle.kind === 'network-faults' || obstacle.kind === 'decision-separated';
+}
+
+function blamedNodes(obstacle: Obstacle): readonly string[] {
+  if ('unavailable' in obstacle) return obstacle.unavailable.map(({ label }) => label);
+  if (obstacle.kind === 'bootstrap') return [obstacle.node, ...obstacle.awaited];
+  if (obstacle.kind === 'change-delayed') return obstacle.silent;
+  return obstacle.kind === 'change-incomplete' ? obstacle.lacking : [];
+}
+
+/** Repairs only what the obstacle names: restarts or resumes the named nodes, or heals the network. */
+function remedyOf(obstacles: BlockedReason, world: World, faults: FaultSettings): string {
+  const obstacle = obstacles.obstacle();
+  if (obstacle === null) return 'nothing helps';
+  const cause = obstacleCause(obstacle);
+  if (blamesNetwork(cause) && faults.rules.length + faults.groups.length > 0) {
     world.setFaults([], []);
     Object.assign(faults, { rules: [], groups: [] });
     return 'the network is whole again';
   }
-  if (/has a value to submit$/.test(reason)) return 'somebody asks';
-  const isNamed = ({ label }: { readonly label: string }): boolean => new RegExp(`\\b${label}\\b`).test(reason);
+  const blamed = blamedNodes(cause);
+  if (cause.kind === 'no-value' && blamed.length === 0) return 'somebody asks';
   const back: string[] = [];
-  for (const node of [...view.nodes.values()].filter(isNamed)) {
+  for (const node of [...obstacles.view.nodes.values()].filter(({ label }) => blamed.includes(label))) {
     const isPaused = node.processState === 'paused';
     if (!isPaused && node.exitReason === null) continue;
     const id: NodeId = node.node;

@@ -69,9 +69,6 @@ const processorShortageTexts = {
   ours: 'a request got no answer, perhaps because your nodes keep all CPUs of this machine busy',
   theirs: 'a request got no answer, perhaps because other software keeps this machine busy',
 };
-const withdrawnWarningPrefix = 'no longer true: ';
-export const parseWithdrawnWarning = (note: string): string | null =>
-  note.startsWith(withdrawnWarningPrefix) ? note.slice(withdrawnWarningPrefix.length) : null;
 const pollIntervalMs = 50;
 const timeLimitExtensionsMax = 4;
 
@@ -217,7 +214,7 @@ export class HostedRun {
 
   /** Withdraws a warning that has proved wrong. */
   withdrawWarning(warning: string): void {
-    this.note('info', `${withdrawnWarningPrefix}${warning}`);
+    this.record({ kind: 'note', level: 'info', text: `no longer true: ${warning}`, withdraws: warning });
   }
 
   /**

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type Attempt, runAttempt } from '../../../src/guests/commands/grade/attempt.js';
 import type { HostedCluster, HostedStartResult } from '../../../src/guests/session/hosted-cluster.js';
-import type { TraceRecord } from '../../../src/schema/trace.js';
+import type { NoteRecord, TraceRecord } from '../../../src/schema/trace.js';
 import { type Exchange, traceOf } from '../check/exchanges.js';
 
 const echo = { type: 'echo', echo: 1 };
@@ -11,8 +11,8 @@ const wrong: Exchange = [echo, { type: 'echo_ok', echo: 2 }];
 const refused: Exchange = [echo, { type: 'error', code: 11 }];
 const exited = { type: 'exited', signal: null, crashPoint: null, stderrTail: '', expected: false };
 
-const note = (level: 'info' | 'warning', text: string): TraceRecord =>
-  ({ kind: 'note', node: null, incarnation: 1, sequence: 100, atMs: 50, level, text }) as TraceRecord;
+const note = (level: 'info' | 'warning', text: string): NoteRecord =>
+  ({ kind: 'note', node: null, incarnation: 1, sequence: 100, atMs: 50, level, text }) as NoteRecord;
 
 /** A fake cluster that emits its end record on `close()`. `kept` collects the paths passed to `keepTrace`. */
 function clusterOf(
@@ -125,7 +125,7 @@ test('the remarks list warnings that were not retracted, and unexpected exits wi
     note('warning', 'n1 floods the others'),
     note('warning', 'n1 printed nothing yet'),
     note('info', 'clients begin'),
-    note('info', 'no longer true: n1 printed nothing yet'),
+    { ...note('info', 'n1 prints after all'), withdraws: 'n1 printed nothing yet' },
   ];
   expect((await judged(records)).remarks).toEqual(['n1 ended by itself: exit 3', 'n1 floods the others']);
 });

@@ -1,6 +1,6 @@
 /** Runs one test on a submission, once. Prints nothing, and returns the result. */
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
-import { type HostedCluster, parseWithdrawnWarning } from '../../hosted.js';
+import type { HostedCluster } from '../../hosted.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { labelOf } from '../../../paxos/configuration.js';
 import type { TraceRecord } from '../../../schema/trace.js';
@@ -70,8 +70,7 @@ export async function runAttempt(
       const exit = crashText(record, labelIn);
       if (exit !== null) for (const texts of [crashes, remarks]) texts.add(exit);
       if (record.kind === 'note' && record.level === 'warning') remarks.add(printable(record.text));
-      const withdrawn = record.kind === 'note' ? parseWithdrawnWarning(record.text) : null;
-      if (withdrawn !== null) remarks.delete(printable(withdrawn));
+      if (record.kind === 'note' && record.withdraws !== undefined) remarks.delete(printable(record.withdraws));
     }
   });
   try {
