@@ -122,9 +122,6 @@ export type BugName = (typeof bugNames)[number];
 
 export const isLogBug = (name: BugName): name is LogBugName => logBugNames.some((known) => known === name);
 
-export const isBroadcastBug = (name: BugName): name is BroadcastBugName =>
-  broadcastBugNames.some((known) => known === name);
-
 export type Bugs = ReadonlySet<BugName>;
 
 /** No bugs: correct Paxos. */

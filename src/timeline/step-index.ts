@@ -26,11 +26,6 @@ export class StepIndex {
     this.#previousLasts = this.#previousLasts.slice(count);
   }
 
-  /** Returns the first event that matters in the newest step that has begun by `event`; 0 if there is none. */
-  beginningAt(event: number): number {
-    return this.#firsts[this.#countUpTo(event) - 1] ?? 0;
-  }
-
   /** Returns the end of the step before the one that `event` shows; 0 if there is none. */
   endBefore(event: number): number {
     const index = this.#countUpTo(event) - 1;

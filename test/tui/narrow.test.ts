@@ -1,6 +1,6 @@
 /** Important texts are not cut on small screens, and empty panes say that there is nothing to show. */
 import { expect, test } from 'vitest';
-import { headlineText } from '../../src/tui/picture/headline.js';
+import { headlineText } from './picture/headline-text.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { currentPage } from '../../src/tui/screens/page.js';
 import { shorten } from '../../src/tui/terminal/width.js';

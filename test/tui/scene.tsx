@@ -26,7 +26,7 @@ import { paintPage } from '../../src/tui/parts/page-view.js';
 import { currentListPage, type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state/state.js';
 import { Footer } from '../../src/tui/footer.js';
 import { paintHeader } from '../../src/tui/panes/header.js';
-import { headlineText } from '../../src/tui/picture/headline.js';
+import { headlineText } from './picture/headline-text.js';
 import { RunScreen } from '../../src/tui/root.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
 import { reduce } from '../../src/tui/reduce.js';

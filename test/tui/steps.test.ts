@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../src/faults/random.js';
 import { pick } from '../../src/sim/schedules/faults.js';
-import { headlineText } from '../../src/tui/picture/headline.js';
+import { headlineText } from './picture/headline-text.js';
 import { selectionOf } from '../../src/tui/state/selected-message.js';
 import { nodeOf } from '../../src/tui/state/facts.js';
 import { isFuzzing, testSeeds } from '../seeds.js';
@@ -32,7 +32,8 @@ const shownEventOf = ({ store }: Dashboard): number => store.state.atEvent ?? st
 async function thereAndBack(dashboard: Dashboard, back = 'left') {
   const [before, event] = [frameOf(dashboard), shownEventOf(dashboard)];
   await dashboard.type('right');
-  if (dashboard.store.facts.events.steps.beginningAt(shownEventOf(dashboard)) <= event) return null;
+  const { steps } = dashboard.store.facts.events;
+  if (steps.endBefore(shownEventOf(dashboard)) === steps.endBefore(event)) return null;
   const there = frameOf(dashboard);
   await dashboard.type(back);
   const after = frameOf(dashboard);

@@ -11,6 +11,7 @@ import { noHostedDecisionsReason } from './hosted.js';
 import type { FaultExample } from '../../tui/state/faults-in-force.js';
 import { courseProgramCells, valueCountText } from '../view/course.js';
 import { courseCheckRows, courseCheckRowsWanted } from '../../tui/parts/output-checks-pane.js';
+import { faultExampleAmong, peerLabelOf } from '../../tui/parts/fault-examples.js';
 import { hostedColumns, plainScreen } from '../../tui/parts/plain-screen.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 
@@ -60,21 +61,9 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   };
 }
 
-function faultExample({ label: nodeLabel, roles }: NodeView, nodes: readonly NodeView[]): FaultExample {
-  const others = nodes.filter((node) => node.label !== nodeLabel);
-  const wanted = roles.includes('acceptor') ? 'proposer' : 'acceptor';
-  const peer = others.find((node) => node.roles.includes(wanted))?.label ?? 'all';
-  const half = Math.floor(others.length / 2);
-  const labels = others.map((other) => other.label);
-  const partitionSides = `${[nodeLabel, ...labels.slice(0, half)].join(' ')} | ${labels.slice(half).join(' ')}`;
-  // We cannot observe the steps inside a student's program. So the example crash commands name only the node, without a
-  // crash point such as "before-persist".
-  return {
-    nodeLabel,
-    linkText: `${nodeLabel} -> ${peer}`,
-    replyText: `${peer} -> ${nodeLabel}`,
-    crashArguments: nodeLabel,
-    tornWriteArguments: nodeLabel,
-    partitionSides,
-  };
+/** We cannot observe the steps inside a student's program, so the examples name no crash point. */
+function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
+  const others = nodes.map(({ label }) => label).filter((label) => label !== node.label);
+  const peer = peerLabelOf(node, nodes, node.roles.includes('acceptor') ? 'proposer' : 'acceptor');
+  return faultExampleAmong(node.label, others, peer);
 }

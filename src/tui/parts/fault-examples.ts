@@ -22,10 +22,13 @@ export function partitionAround(node: NodeView, nodes: readonly NodeView[]): str
 
 /** Examples that name no type of message, and no crash point such as "before-persist". */
 export function plainFaultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
-  const { label: nodeLabel } = node;
   const programs = nodes.filter(({ roles }) => !roles.includes('client') && !roles.includes('service'));
   const others = programs.filter((other) => other !== node).map((other) => other.label);
-  const [peer = 'all'] = others;
+  return faultExampleAmong(node.label, others, others[0] ?? 'all');
+}
+
+/** Plain examples whose link leads to `peer`, and whose partition splits `others` in half. */
+export function faultExampleAmong(nodeLabel: string, others: readonly string[], peer: string): FaultExample {
   const half = Math.floor(others.length / 2);
   const partitionSides = `${[nodeLabel, ...others.slice(0, half)].join(' ')} | ${others.slice(half).join(' ')}`;
   return {

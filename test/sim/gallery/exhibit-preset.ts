@@ -1,6 +1,6 @@
 /** For each bug, a small cluster in which random schedules soon reveal it. */
 import { nodeId } from '../../../src/paxos/ballot.js';
-import { isBroadcastBug, isLogBug, type BugName } from '../../../src/paxos/bugs.js';
+import { broadcastBugNames, isLogBug, type BugName } from '../../../src/paxos/bugs.js';
 import { singleDecreeBugSetupOf } from '../../../src/protocols/decrees/lab/bug-setups.js';
 import { layoutWithSeparateRoles } from '../../../src/protocols/decrees/lab/scenario/cluster.js';
 import { logBugSetupOf } from '../../../src/protocols/log/lab/bug-setups.js';
@@ -12,7 +12,7 @@ import { logSwarmPreset } from '../../protocols/log/lab/log-swarm-preset.js';
 
 /** Returns the cluster in which random schedules reveal this bug. With empty `quirks`, its nodes have no bug. */
 export function exhibitPreset({ name }: BrokenVersion, quirks: readonly BugName[]): Preset {
-  if (isBroadcastBug(name)) return broadcastSwarmPreset(quirks);
+  if (broadcastBugNames.some((known) => known === name)) return broadcastSwarmPreset(quirks);
   if (isLogBug(name)) return logSwarmPreset(logBugSetupOf(name), quirks);
   const { proposers, acceptors, learners, clients, hasMultiRoleNode, hasIdleClients } = singleDecreeBugSetupOf(name);
   const apart = layoutWithSeparateRoles({ proposers, acceptors, learners, clients });

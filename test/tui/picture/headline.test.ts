@@ -14,7 +14,7 @@ import type { RecordFeed } from '../../../src/timeline/feed.js';
 import { whyDecided } from '../../../src/timeline/why-decided.js';
 import { paintHeadline } from '../../../src/tui/panes/header.js';
 import { PastView } from '../../../src/tui/panes/past-view.js';
-import { headlineOf, headlineText, isStandstill } from '../../../src/tui/picture/headline.js';
+import { headlineOf, isStandstill } from '../../../src/tui/picture/headline.js';
 import { type Span, span, valueSpan } from '../../../src/tui/picture/model.js';
 import type { RunFacts } from '../../../src/tui/state/facts.js';
 import { unicodeGlyphs } from '../../../src/tui/terminal/look.js';
@@ -26,6 +26,7 @@ import { plainResult } from '../../../src/views/words/recorded-words.js';
 import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, headline, stateAt, steppedTo } from '../scene.js';
 import { recordsOf } from './runs.js';
+import { headlineText } from './headline-text.js';
 
 function factsAt(feed: RecordFeed, event: number): RunFacts {
   const shown = new PastView(feed).shownState(stateAt(80, 24, { atEvent: event }), false);

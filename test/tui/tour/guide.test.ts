@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
-import { headlineText } from '../../../src/tui/picture/headline.js';
+import { headlineText } from '../picture/headline-text.js';
 import { actionForKey, availableBindings } from '../../../src/tui/keys/keymap.js';
 import { reduce } from '../../../src/tui/reduce.js';
 import { type Guide, initialState, type State } from '../../../src/tui/state/state.js';

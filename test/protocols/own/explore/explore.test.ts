@@ -288,7 +288,8 @@ test.each<[string, () => () => boolean]>([
   ],
 ])('the distinct values of %s are counted', (field, createCounter) => {
   const { graph } = exploreProtocol(countingIn(createCounter)).search;
-  const values = graph.localCount;
+  // The counter goes from 0 to 3, where the violation ends the search.
+  const values = 4;
   expect(graph.fieldValues.ranked()).toEqual(['state', field].map((name) => ({ field: name, node: 0, values })));
 });
 

@@ -126,10 +126,6 @@ export class NodeGraph {
       this.#locals.push({ id, node: nodeId(id), disk: null, timers: none, origin: null, reactions: [] });
   }
 
-  get localCount(): number {
-    return this.#locals.length - this.protocol.nodes;
-  }
-
   get messageCount(): number {
     return this.#inputs.items.filter(({ type }) => type === 'message').length;
   }
