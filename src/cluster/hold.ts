@@ -1,6 +1,7 @@
 /**
- * Makes a live cluster wait for its screen. A hold stops the running clock as a pause does (pause.ts), so no timer
- * fires for it, and rates and waits stay those of the cluster. But requests are carried out as in a cluster that runs.
+ * Makes a live cluster wait, as for its screen or a planned entry. A hold stops the running clock as a pause does
+ * (pause.ts), so no timer fires for it, and rates and waits stay those of the cluster. But requests are carried out as
+ * in a cluster that runs.
  */
 import type { RuntimeSettings } from './workers/conditions.js';
 import type { RollCall } from './workers/roll-call.js';

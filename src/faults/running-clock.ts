@@ -8,7 +8,7 @@ export type RunningClock = {
   readonly isPaused: boolean;
   readonly sinceMs: number;
   readonly runningMs: number;
-  /** Set if the change begins or ends a hold, in which the cluster waits for its screen. */
+  /** Set if the change begins or ends a hold (cluster/hold.ts). */
   readonly isHold?: true;
 };
 
