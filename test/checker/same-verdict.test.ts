@@ -11,7 +11,7 @@ import { watchSession } from '../../src/cli/output/watch.js';
 import { checkRecording } from '../../src/cli/recordings/check.js';
 import { simulatePreset } from '../../src/library/simulate.js';
 import { runStoryOf } from '../../src/page/run-story.js';
-import { type BugName, broadcastBugNames, isLogBug } from '../../src/paxos/bugs.js';
+import { type BugName, isLogBug } from '../../src/paxos/bugs.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { recordedSession } from '../../src/recording/session.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -23,6 +23,7 @@ import { runSeed } from '../../src/sim/seeds/seeds.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { presetChanged, presetNamed, presetsFolder } from '../sim/judged.js';
 import { isLong } from '../seeds.js';
+import { isBroadcastBug } from '../sim/gallery/exhibit-preset.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'same-verdict-'));
 const file = join(folder, 'run.ndjson');
@@ -82,7 +83,7 @@ async function judgeEveryWay(preset: Preset, mode: RunMode, seed: number): Promi
 }
 
 const presetNameOf = (bug: BugName): string =>
-  broadcastBugNames.some((known) => known === bug) ? 'multicast' : isLogBug(bug) ? 'replicas' : 'duel';
+  isBroadcastBug(bug) ? 'multicast' : isLogBug(bug) ? 'replicas' : 'duel';
 
 test.each<readonly [BugName, RunMode, seed: number]>([
   ['skips-prepare', 'plain', 1],
