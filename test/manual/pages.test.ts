@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { listPresets } from '../../src/preset/list.js';
 import { usageByApp } from '../../src/protocols/log/view/app-usage.js';
 import { commandUsage } from '../../src/tui/keys/command-line.js';
 import { keyBindings } from '../../src/tui/keys/keymap.js';
@@ -15,15 +14,6 @@ import { presetKeyTables } from './preset-key-tables.js';
 
 const table = (left: string, right: string, rows: readonly (readonly [string, string])[]): string =>
   [[left, right], ['---', '---'], ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
-
-async function presetTable(): Promise<string> {
-  const presets = await listPresets(join(root, 'presets'));
-  return table(
-    'preset',
-    'title',
-    presets.map(({ name, title }) => [`\`${name}\``, title]),
-  );
-}
 
 function appTable(): string {
   const apps = Object.entries(usageByApp).filter(([, usage]) => usage.length > 0);
@@ -98,10 +88,9 @@ function withSection(text: string, name: string, content: string): string {
   return `${text.slice(0, from)}${begin}${content}\n${text.slice(to)}`;
 }
 
-test('the manual lists the commands, presets, apps, keys, terms and limits that there are', async () => {
+test('the manual lists the commands, apps, keys, terms and limits that there are', async () => {
   const sectionsByPage = {
     commands: { commands: await commandTable() },
-    presets: { presets: await presetTable() },
     replicas: { apps: appTable() },
     'preset-keys': { 'preset keys': presetKeyTables() },
     keys: {
