@@ -1,5 +1,5 @@
 /** Hosts unmodified course programs: paxos-tui's own implementation, and incorrect ones. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -118,13 +118,15 @@ inPrivate.concurrent('the mistake of an incorrect program is reported', () => {
   test('unflushed output is reported during the run, and the warning is withdrawn when it arrives', async () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
-    const program = start([...wordsFor(programs), '--time-limit', '500']);
+    const recording = path.join(folder, 'withdrawn.ndjson');
+    const program = start([...wordsFor(programs), '--time-limit', '500', '--record', recording]);
     const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
     expect(warning).toContain('perhaps it is waiting for a lost message');
     expect(warning).not.toContain('PYTHON');
     writeFileSync(flushFile, '');
     await program.waitFor(/no longer true: l\d received \d+ messages but has printed nothing yet/);
     expect((await program.exit).code).toBe(0);
+    expect(readFileSync(recording, 'utf8')).toMatch(/"withdraws":"l\d received/);
   });
 });
 
