@@ -39,8 +39,10 @@ export type ExpectationFold = {
   checks(): readonly LearnerOutputCheck[];
 };
 
-export function createExpectation(): ExpectationFold {
-  const view = createClusterView();
+/** A caller that has a view of the cluster can share it, and then folds each record into it first. */
+export function createExpectation(sharedView?: ClusterView): ExpectationFold {
+  const ownView = createClusterView();
+  const view = sharedView ?? ownView;
   let answers: AnswerTracker | null = null;
   // The learners' output does not show whether the clients have their answers. Other outcomes cover all of the work.
   const progress = new ProgressJudge((run) => (run.preset.expect.outcome === 'learned' ? workOf(run) : null));
@@ -61,7 +63,7 @@ export function createExpectation(): ExpectationFold {
   };
   return {
     fold(record) {
-      view.fold(record);
+      if (view === ownView) ownView.fold(record);
       if (record.kind === 'run')
         answers ??= protocolChecksOf(record.preset.configuration).createAnswerTracker?.() ?? null;
       if (record.kind === 'run' && plansRequests(record.preset)) plan = new PlanProgress(record.preset);

@@ -86,7 +86,7 @@ function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
   return items.map(({ key }) => (typeof key === 'number' ? key : String(key)));
 }
 
-function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): PresetResult {
+export function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): PresetResult {
   const sentences = problems.map(({ path, text, isMissing }) => {
     const [location, key] = [source.locationOf(path), formatPath(path)];
     const isKeyNamed = path.length === 0 || location.startsWith(`--set ${key}=`);

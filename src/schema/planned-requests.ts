@@ -1,6 +1,15 @@
 /** What planned requests mean for a run as a whole: how long it lasts, and when its load ends. */
 import type { NodeId } from '../paxos/ballot.js';
-import type { ClientPlan, OpenAction, PlannedAction, Preset, TimedAction, TimedEvent } from './preset.js';
+import type { Workload } from '../paxos/settings/workload.js';
+import {
+  type ClientPlan,
+  type OpenAction,
+  type PlannedAction,
+  plannedRequestCount,
+  type Preset,
+  type TimedAction,
+  type TimedEvent,
+} from './preset.js';
 import type { TraceRecord } from './trace.js';
 import { endsLoad, isWorkRequest } from './work-request.js';
 
@@ -19,6 +28,14 @@ const isRequest = (action: TimedAction): boolean =>
   isProposal(action) || isWorkRequest(action) || action.type === 'heal-all';
 
 export const plansRequests = ({ events }: Plan): boolean => events.some(({ action }) => isRequest(action));
+
+/** The requests that a client sends by itself, in any protocol. */
+export const ownRequestCount = (plan: ClientPlan): number => (plan.value === null ? plannedRequestCount(plan) : 1);
+
+/** Whether a client sends anything without a user. */
+export const plansWork = ({ clients, events }: Preset): boolean =>
+  clients.some((plan) => ownRequestCount(plan) > 0 || hasEndlessLoad(plan)) ||
+  events.some(({ action }) => isProposal(action) || (isWorkRequest(action) && !endsLoad(action)));
 
 /** When `expect.withinMs` begins to count. A run with nothing but faults does not wait for these. */
 export const planEndMsOf = (plan: Plan): number => (plansRequests(plan) ? (plan.events.at(-1)?.atMs ?? 0) : 0);
@@ -48,7 +65,7 @@ export function withLoadEnded(preset: Preset): Preset {
   return { ...preset, events: [...preset.events, ...ends] };
 }
 
-export const hasEndlessLoad = ({ workload }: ClientPlan): boolean =>
+export const hasEndlessLoad = ({ workload }: { readonly workload?: Workload | null }): boolean =>
   workload?.type === 'load' && workload.operations === null;
 
 /** If the record says that planned work never reached a client, returns that as a reason for a failed outcome. */

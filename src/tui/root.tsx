@@ -38,6 +38,7 @@ import { paintHeader } from './panes/header.js';
 import { formatTour, tourMarkOf } from './state/tour.js';
 import { paintQuiz } from './screens/quiz-screen.js';
 import { isQuizShown } from './state/quiz.js';
+import { paintNarration } from './panes/narration-rows.js';
 
 type RootProps = Pick<Props, 'canvas' | 'glyphs' | 'player'> & { readonly store: Store };
 
@@ -152,9 +153,11 @@ export function RunScreen({ state, facts, canvas, glyphs }: Omit<Props, 'panes'>
           const above = hasTable ? [] : header(now.facts);
           const story = paintStory(now.state, now.facts, layout.storyRows, (arrangement?.ruleY ?? null) === null);
           const panes = paintLivePanes(now.panes, now.state, now.facts, layout, glyphs);
-          if (rows === 0) return [...above, ...panes, ...story];
-          const nodes = paintNodes(now.facts, now.momentMs ?? now.facts.elapsedMs);
-          return [...above, ...withTimeLine(nodes, state, now.facts), ...story, ...panes];
+          const momentMs = now.momentMs ?? now.facts.elapsedMs;
+          const narration = paintNarration(state, { ...now.facts, elapsedMs: momentMs });
+          if (rows === 0) return [...above, ...panes, ...story, ...narration];
+          const nodes = paintNodes(now.facts, momentMs);
+          return [...above, ...withTimeLine(nodes, state, now.facts), ...story, ...panes, ...narration];
         }}
       />
     </>

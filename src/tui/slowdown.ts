@@ -14,9 +14,11 @@ export class Slowdown {
   factor = 1;
   #since: { readonly atMs: number; readonly runningMs: number } | null = null;
   #lastAtMs = 0;
+  #fromMs = 0;
 
   /** Takes a moment of the trace with its running time. */
   note(atMs: number, runningMs: number): void {
+    if (atMs < this.#fromMs) return;
     // After so long a gap, the program was suspended.
     if (atMs - this.#lastAtMs > windowMs) this.#since = null;
     this.#lastAtMs = atMs;
@@ -31,8 +33,9 @@ export class Slowdown {
     );
   }
 
-  /** A user's pause stops the running time too. */
-  reset(): void {
+  /** A user's pause stops the running time too, and so does a caption. Moments before `fromMs` do not count. */
+  reset(fromMs = 0): void {
+    this.#fromMs = fromMs;
     this.factor = 1;
     this.#since = null;
   }

@@ -288,7 +288,7 @@ test.each([
   ['run3', 'nodes.acceptors=2 nodes.learners=2', []],
   ['run3', 'nodes.learners=5', [0, 1, 2, 3, 4, 5]],
   ['run3', 'loss=10%', [0, 1, 2]],
-  ['run3', 'faults.0.at=1s faults.0.kill=2', []],
+  ['run3', 'partition=[[1],[2,3]]', []],
   ['slow-followers', 'nodes.replicas=5', []],
   ['multicast', 'nodes.acceptors=5', [0, 1, 2, 3]],
   ['multicast', 'nodes.acceptors=1', []],

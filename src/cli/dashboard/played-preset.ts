@@ -74,6 +74,8 @@ export async function savePlayedPreset(
 
   const document = parseDocument(read.text);
   writeOverrides(document, changes);
+  // They were written for the run without the user's actions.
+  document.delete('captions');
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const entry of entries) document.addIn(['faults'], document.createNode(entry, { flow: true }));
   const faults = document.get('faults');
@@ -96,7 +98,10 @@ export async function savePlayedPreset(
     const shellCommand = commandOf(file, preset, openedTarget.isSimulated);
     return { isSaved: true, text: `Saved ${count}.${leftOut} Run the file with:`, shellCommand };
   }
-  const settings = [...changes.filter((each) => !/^\s*faults\b/.test(each)), `faults=${JSON.stringify(faults)}`];
+  const settings = [
+    ...changes.filter((each) => !/^\s*(?:faults|captions)\b/.test(each)),
+    `faults=${JSON.stringify(faults)}`,
+  ];
   const words = [name, '--seed', String(preset.seed), '--pace', pace, ...settings.flatMap((each) => ['--set', each])];
   const problem = putInAddress(words);
   const link =

@@ -64,7 +64,12 @@ export type UncheckedPreset = {
 
 export type UncheckedPresetResult =
   /** `warnings` has a line for each part of the file that the preset does not follow. */
-  | { readonly ok: true; readonly uncheckedPreset: UncheckedPreset; readonly warnings?: string }
+  | {
+      readonly ok: true;
+      readonly uncheckedPreset: UncheckedPreset;
+      readonly warnings?: string;
+      readonly isClusterFile?: true;
+    }
   /** `reason` is one sentence that begins with the error's location, such as `mine.yaml:7`. */
   | { readonly ok: false; readonly reason: string };
 

@@ -2,7 +2,7 @@
 import type { BugName } from '../../paxos/bugs.js';
 import { galleries } from '../../protocols/galleries.js';
 import type { Protocol } from '../../protocols/layouts.js';
-import type { Preset } from '../../schema/preset.js';
+import { type Preset, withoutNarration } from '../../schema/preset.js';
 import type { BrokenVersion } from './gallery.js';
 
 export const allBrokenVersions: readonly BrokenVersion[] = galleries.flatMap(({ versions }) => versions);
@@ -27,7 +27,7 @@ export function withBugs(preset: Preset, quirks: readonly BugName[]): Preset {
   const untold = all.filter((quirk) => !preset.title.includes(quirk));
   if (all.length === 0) return preset;
   return {
-    ...preset,
+    ...withoutNarration(preset),
     title: untold.length === 0 ? preset.title : `${preset.title}, ${bugTitleSuffix(untold)}`,
     quirks: all,
   };

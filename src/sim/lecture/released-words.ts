@@ -6,7 +6,7 @@
 import type { TraceRecord } from '../../schema/trace.js';
 import { isSlotMessage } from '../../schema/wire/messages.js';
 import { hasEffect } from '../../views/trace/step.js';
-import { type FactPattern, parseFactPattern } from './facts.js';
+import { type FactPattern, parseFactPattern } from '../../views/trace/named-facts.js';
 
 /** Single decrees still have these words, and are searched for them. */
 const slotIsDecided = '(?:is|are) decided';

@@ -2,6 +2,7 @@
 import { withoutPrints } from '../../paxos/printed-lines.js';
 import { toReleasedRecord } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import { withoutNarration } from '../../schema/preset.js';
 
 export type TraceHash = {
   fold(record: TraceRecord): void;
@@ -26,7 +27,7 @@ export function createTraceHash(): TraceHash {
   };
 }
 
-/** Removes the build id (`core`), the folder of the preset's file, and printed lines: none makes it another run. */
+/** Removes the build id (`core`), the preset's folder and captions, and printed lines: none makes it another run. */
 function withoutCircumstances(record: TraceRecord): TraceRecord {
   if (record.kind === 'step') {
     const effects = withoutPrints(record.effects);
@@ -34,7 +35,7 @@ function withoutCircumstances(record: TraceRecord): TraceRecord {
   }
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;
-  return { ...rest, preset: { ...rest.preset, name: rest.preset.name.replace(/^.*[\\/]/s, '') } };
+  return { ...rest, preset: { ...withoutNarration(rest.preset), name: rest.preset.name.replace(/^.*[\\/]/s, '') } };
 }
 
 class TwoLaneHash {

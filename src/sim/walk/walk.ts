@@ -1,7 +1,7 @@
 /** What a protocol's random walk takes and returns, and the choices that all walks make alike. */
 import { hashNumbers, type Random } from '../../faults/random.js';
 import type { Machine, MachineOptions } from '../../paxos/machine-options.js';
-import type { Preset } from '../../schema/preset.js';
+import { type Preset, withoutNarration } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { ManualProcess } from './manual-cluster.js';
 import type { ExpectedCombinations } from './message-combinations.js';
@@ -51,7 +51,7 @@ export const beginsWithAccident = (seed: number, walksPerAccident: number): bool
 
 /** Returns the preset with clients that send nothing until a step asks them to. */
 export const withIdleClients = (preset: Preset): Preset => ({
-  ...preset,
+  ...withoutNarration(preset),
   clients: preset.clients.map(({ node }) => ({ node, value: null, proposerIndex: 0, afterMs: 0 })),
   storage: 'disk',
   // A walk always records every step.

@@ -18,7 +18,7 @@ const workSliceMs = 8;
 /** Replays the run from the event on the screen, until the user stops the playback or it reaches the newest event. */
 export function startPlayback(context: CommandContext): void {
   const { store, run } = context;
-  let atMs: number | null = null;
+  let runningMs: number | null = null;
   const timer = setInterval(() => {
     const { playbackSpeed, atEvent } = store.state;
     if (playbackSpeed === null || atEvent === null || run === null || context.run !== run) {
@@ -27,7 +27,11 @@ export function startPlayback(context: CommandContext): void {
       return;
     }
     const { timeline } = run.feed;
-    atMs = (atMs ?? store.facts.viewedEvent?.atMs ?? 0) + playbackIntervalMs * playbackSpeed;
+    // A playback does not wait where the run has waited for a caption, a pause or its screen.
+    const { runningTime } = timeline.timeMarks;
+    runningMs ??= runningTime.msAt(store.facts.viewedEvent?.atMs ?? 0);
+    runningMs += playbackIntervalMs * playbackSpeed;
+    const atMs = Math.min(runningTime.lastMomentAt(runningMs), run.feed.cluster.lastRecordAtMs);
     const next = timeline.eventAtTime(atMs);
     store.showPlayedTime(atMs);
     if (next >= timeline.total) store.dispatch({ type: 'key', effect: returnToPresent });

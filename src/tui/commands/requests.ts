@@ -74,6 +74,9 @@ function sendNow(
   const wakesNode = request.type === 'stop' && run.feed.cluster.nodes.get(request.node)?.processState === 'paused';
   const afterEvent = run.feed.receivedCount;
   const answered = sendInOrder(run, request);
+  // The trace tells that too, but later, and not of a message that is moved by hand.
+  if (!isPauseRequest(request) && request.type !== 'pace')
+    void answered.then(({ ok }) => ok && run.feed.narration?.noteChangeByUser());
   // A simulation moves its clock on when it takes the request.
   return { answered, sent: { atMs: runNowMs(run), request, seenNetwork, wakesNode, afterEvent } };
 }

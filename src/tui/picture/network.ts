@@ -93,7 +93,7 @@ const overdueMs = 1_500;
 export function visibleFlights(facts: RunFacts): readonly Flight[] {
   const { cluster, elapsedMs, viewedEvent, endReason, playState, comesLater } = facts;
   if (endReason !== null) return [];
-  const isStill = cluster.isPaused || viewedEvent !== null || playState !== null;
+  const isStill = cluster.isPaused || facts.isAtCaption === true || viewedEvent !== null || playState !== null;
   const isVisible = (flight: Flight): boolean => {
     const { state, durationMs, to } = flight;
     if (state === 'held') return true;

@@ -23,7 +23,7 @@ import { expectedHeldMessages } from '../state/pending-requests.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
 import { currentListPage, type ListPage, type State, type ScreenCommand } from '../state/state.js';
-import { alignLeft, widthOf, wrapText } from '../terminal/width.js';
+import { alignLeft, truncate, widthOf, wrapText } from '../terminal/width.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatQuantity } from '../../views/words/words.js';
@@ -32,6 +32,7 @@ import type { SessionRequest } from '../../schema/session.js';
 import { messageWords } from '../../views/words/message-words.js';
 import { firstVisibleLine } from '../state/list-window.js';
 import { formatGrowingWait } from '../../views/words/figures.js';
+import { plannedEntries } from '../state/narration-text.js';
 
 const faultNameColumnWidth = 18;
 /**
@@ -80,11 +81,13 @@ function visibleFaultLines(
     return texts.map((text): FaultLine => ({ text, index }));
   });
   const inForce = items.filter((item) => item.type !== 'kind').length;
-  const gap = rows >= itemRows.flat().length + 5 ? [''] : [];
+  const plan = planRows(facts, { width, rows: Math.max(2, rows - itemRows.slice(0, inForce).flat().length - 6) });
+  const gap = rows >= itemRows.flat().length + plan.length + 5 ? [''] : [];
   const headings = (texts: readonly string[]): FaultLine[] => texts.map((text) => ({ text, index: null }));
   const lines = [
     ...headings([headingRow(faultsInForceHeading(inForce, facts))]),
     ...itemRows.slice(0, inForce).flat(),
+    ...headings(plan.length === 0 ? [] : [...gap, ...plan]),
     ...headings([...gap, headingRow('Faults to add')]),
     ...itemRows.slice(inForce).flat(),
   ];
@@ -92,6 +95,21 @@ function visibleFaultLines(
   return lines.slice(
     firstVisibleLine(lines.length, rows - 1, lines.findIndex(isChosen), lines.findLastIndex(isChosen)),
   );
+}
+
+/** The rest of the preset's plan under its heading, in at most `rows` rows. It cannot be selected. */
+function planRows(facts: RunFacts, { width, rows }: ListSize): readonly string[] {
+  const entries = plannedEntries(facts);
+  if (entries.length === 0) return [];
+  const shown = entries.slice(0, rows - 1);
+  const rest = shown.length < entries.length ? `, ${shown.length} of ${entries.length}: Esc and i list all` : '';
+  const commandWidth = itemColumns(width) - faultNameColumnWidth;
+  return [
+    headingRow(truncate(`Planned${rest}`, width - 2)),
+    ...shown.map(({ when, command }) =>
+      itemRow(null, [alignLeft(when, faultNameColumnWidth), dim], [truncate(command, commandWidth), plainPaint]),
+    ),
+  ];
 }
 
 function faultsInForceHeading(count: number, facts: RunFacts): string {

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
+import type { Narration } from '../../timeline/narration.js';
 
 type ThingToTry = {
   /** Fits one line of 80 columns, after its number. */
@@ -34,7 +35,16 @@ export type Tries = {
   readonly tickedUntilMs: number;
 };
 
+type NamedTryPlan = { readonly name: string; readonly tryPlan?: TryPlan };
+
 const tickShownMs = 2_500;
+
+export const tryPlanOf = (preset: Preset, presets: readonly NamedTryPlan[]): TryPlan | undefined =>
+  presets.find(({ name, tryPlan }) => tryPlan !== undefined && name === preset.name)?.tryPlan;
+
+/** A user's plan for the preset comes first, and a user's captions take the place of the things to try. */
+export const mayBeginTries = ({ preset, captions, isPlanOver }: Narration): boolean =>
+  captions.length === 0 && (isPlanOver || preset.narration?.changedKeys.includes('faults') !== true);
 
 /** Identifies the newest typed request. */
 export const typedKeyOf = ({ typedValue: value, typedCommand: command }: ClusterView): string =>
@@ -54,7 +64,7 @@ const startOf = (cluster: ClusterView): TryStart => ({
  */
 export function updateTries(
   tries: Tries | null,
-  presets: readonly { readonly name: string; readonly tryPlan?: TryPlan }[],
+  presets: readonly NamedTryPlan[],
   present: ClusterView,
   nowMs: number,
 ): Tries | null {
@@ -67,9 +77,11 @@ export function updateTries(
   }
   const { preset } = present;
   if (preset === null || (preset.trace ?? 'steps') !== 'steps' || present.isManuallyStarted) return null;
-  const plan = presets.find(({ name, tryPlan }) => tryPlan !== undefined && name === preset.name)?.tryPlan;
-  if (plan?.fits(preset) !== true) return null;
-  const things = plan.things.filter(({ fits }) => fits?.(preset) ?? true);
+  const plan = tryPlanOf(preset, presets);
+  // A user's plan is over by now (`mayBeginTries`), and counts like keys that the user has pressed.
+  const unplanned = { ...preset, events: [] };
+  if (plan?.fits(unplanned) !== true) return null;
+  const things = plan.things.filter(({ fits }) => fits?.(unplanned) ?? true);
   if (things.length === 0) return null;
   return { things, index: 0, start: startOf(present), isMissed: false, tickedUntilMs: 0 };
 }

@@ -6,7 +6,7 @@ import { nodesStartedLater, type Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { RunningTime } from './running-time.js';
 
-type PresetClock = {
+export type PresetClock = {
   /**
    * Converts a record's timestamp to a value for a preset's `at` field. Time 0 is when all nodes were ready. Slow
    * motion is factored out: 10 s at a tenth of the speed become 1 s.
@@ -15,35 +15,28 @@ type PresetClock = {
   paceAt(atMs: number): PaceName;
 };
 
+/** A part of the run with one pace and speed. It begins at the timestamp `fromMs`, which is `presetMs` of the plan. */
+type Stretch = { readonly fromMs: number; readonly presetMs: number; readonly pace: PaceName; readonly speed: number };
+
 export function createPresetClock(
   records: readonly TraceRecord[],
   preset: Preset,
   runningTime: Pick<RunningTime, 'msAt'>,
 ): PresetClock {
   const readyMs = nodesReadyAtMs(records, preset);
-  const changes = records.flatMap((record): { atMs: number; pace: PaceName }[] =>
-    record.kind === 'pace' ? [{ atMs: record.atMs, pace: record.pace }] : [],
-  );
-  const paceAt = (atMs: number): PaceName => changes.findLast((change) => change.atMs <= atMs)?.pace ?? preset.pace;
-  const speeds = records.filter((record) => record.kind === 'clock');
-  const speedAt = (atMs: number): number => speeds.findLast((change) => change.atMs <= atMs)?.speed ?? 1;
-  const runningAt = (atMs: number): number => runningTime.msAt(atMs);
-  return {
-    paceAt,
-    toPresetMs(atMs) {
-      const turns = [...changes, ...speeds]
-        .map((change) => change.atMs)
-        .sort((a, b) => a - b)
-        .filter((each) => each > readyMs && each < atMs);
-      const marks = [readyMs, ...turns, atMs];
-      return marks.reduce((passed, mark, index) => {
-        const since = marks[index - 1];
-        return since === undefined
-          ? 0
-          : passed + ((runningAt(mark) - runningAt(since)) * speedAt(since)) / paces[paceAt(since)].timeScale;
-      }, 0);
-    },
-  };
+  const changes = records.filter((record) => record.kind === 'pace' || record.kind === 'clock');
+  const presetMsIn = ({ fromMs, presetMs, pace, speed }: Stretch, atMs: number): number =>
+    presetMs + ((runningTime.msAt(atMs) - runningTime.msAt(fromMs)) * speed) / paces[pace].timeScale;
+  let first: Stretch = { fromMs: readyMs, presetMs: 0, pace: preset.pace, speed: 1 };
+  const later: Stretch[] = [];
+  for (const change of changes) {
+    const before = later.at(-1) ?? first;
+    const changed = change.kind === 'pace' ? { ...before, pace: change.pace } : { ...before, speed: change.speed };
+    if (change.atMs <= readyMs) first = changed;
+    else later.push({ ...changed, fromMs: change.atMs, presetMs: presetMsIn(before, change.atMs) });
+  }
+  const stretchAt = (atMs: number): Stretch => later.findLast(({ fromMs }) => fromMs <= atMs) ?? first;
+  return { paceAt: (atMs) => stretchAt(atMs).pace, toPresetMs: (atMs) => presetMsIn(stretchAt(atMs), atMs) };
 }
 
 /** Returns the time at which all of the cluster's initial nodes were ready. Restarts do not count. */

@@ -9,7 +9,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import { noFault } from '../../../faults/settings.js';
-import type { CrashPlan, Preset } from '../../../schema/preset.js';
+import { type CrashPlan, type Preset, withoutNarration } from '../../../schema/preset.js';
 import { createClusterView } from '../../../views/cluster/cluster-view.js';
 import { learnerOutputChecks, notLearnedReason } from '../../../views/cluster/course-checks.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
@@ -180,7 +180,7 @@ function drawPreset(random: Random, preset: Preset): Preset {
     storage === 'disk' ? Array.from({ length: random.between(0, 2) }, () => drawBroadcastCrash(random, preset)) : [];
   const rules = drawFaultRules(random, broadcastNetworkProfile);
   return {
-    ...preset,
+    ...withoutNarration(preset),
     configuration: { ...configuration, log: drawn },
     clients,
     storage,

@@ -9,7 +9,7 @@ import { crashPoints } from '../../../paxos/node-runner.js';
 import { majorityQuorums } from '../../../paxos/quorum.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import { type FaultRule, noFault } from '../../../faults/settings.js';
-import type { CrashPlan, Preset } from '../../../schema/preset.js';
+import { type CrashPlan, type Preset, withoutNarration } from '../../../schema/preset.js';
 import { hasVotingDisk, isDown, type WorldOptions } from '../../../sim/world/nodes.js';
 import { drawFaultRules, pick, setRules } from '../../../sim/schedules/faults.js';
 import { survivorRecoveryMaxMs, stopNodesExcept } from '../../../sim/schedules/fewest-nodes.js';
@@ -237,7 +237,7 @@ function drawPreset(random: Random, preset: Preset, profile: SingleDecreeFaultPr
   const crashes = Array.from({ length: storage === 'disk' ? random.between(0, 2) : 0 }, () =>
     drawCrash(random, preset),
   );
-  return { ...preset, rules, groups: [], storage, crashes, events: [] };
+  return { ...withoutNarration(preset), rules, groups: [], storage, crashes, events: [] };
 }
 
 function drawCrash(random: Random, preset: Preset): CrashPlan {

@@ -7,6 +7,14 @@ import { formatThousands, shellQuoted } from '../../../views/words/words.js';
 import { headlineOf } from '../../picture/headline.js';
 import { paces } from '../../../faults/pace.js';
 import { ownCommand } from '../../../system/own-command.js';
+import {
+  endingSoFar,
+  endTexts,
+  isNarrated,
+  type NarratedFacts,
+  plannedEntries,
+  remarksSoFar,
+} from '../../state/narration-text.js';
 
 export function runPage(state: State, facts: RunFacts): Page {
   const { cluster, mayControl, kind } = facts;
@@ -37,7 +45,8 @@ export function runPage(state: State, facts: RunFacts): Page {
     rows: [
       ...(trouble === null ? [] : [pageRow('now', trouble)]),
       pageRow('title', preset.title),
-      pageRow('teaches', preset.teaches),
+      ...(facts.narration?.teaches === null ? [] : [pageRow('teaches', preset.teaches)]),
+      ...(isNarrated(facts) ? narrationPageRows(facts) : []),
       pageRow('your access', rights),
       ...attach,
       pageRow('cluster', cluster.clusterId),
@@ -54,6 +63,9 @@ export function runPage(state: State, facts: RunFacts): Page {
         faultsInForce(facts),
         facts,
         haltedNodes(facts).map((node) => describeHaltedNode(node).sentence),
+      ),
+      ...plannedEntries(facts).map(({ when, command }, index) =>
+        pageRow(index === 0 ? 'planned' : '', `${command}, ${when}`),
       ),
     ],
   };
@@ -109,4 +121,15 @@ const expectedOutcomeTexts = {
 /** Formats a time limit in seconds. In slow motion, the limit grows by the slow-motion factor. */
 function limitText(limitMs: number, { cluster: { pace } }: RunFacts): string {
   return `${(limitMs * paces[pace].timeScale) / 1_000} s`;
+}
+
+/** The whole of each text that the rows above the keys may have had to cut. */
+function narrationPageRows(facts: NarratedFacts): Page['rows'] {
+  const { narration } = facts;
+  const ending = endingSoFar(facts);
+  const captions = remarksSoFar(facts).filter(({ number }) => number > 0);
+  return [
+    ...captions.map(({ number, text }) => pageRow(`caption ${number}`, text)),
+    ...(ending?.type === 'outcome' ? [pageRow('end', endTexts(ending, narration).join(' '))] : []),
+  ];
 }

@@ -15,7 +15,7 @@ import { joinSends } from '../../../../paxos/joined-sends.js';
 import { type LogSettings, replicasOf } from '../../../../paxos/settings/log-settings.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 import { hashNumbers, type Random, seededRandom } from '../../../../faults/random.js';
-import type { Preset } from '../../../../schema/preset.js';
+import { type Preset, withoutNarration } from '../../../../schema/preset.js';
 import type { WorldOptions } from '../../../../sim/world/nodes.js';
 import { drawFaultRules, pick } from '../../../../sim/schedules/faults.js';
 import { canFormQuorums, findVoterWithoutLeader, configurationsInUse } from './voters.js';
@@ -257,7 +257,14 @@ function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): P
     snapshotEvery: Math.min(log.snapshotEvery, pick(random, profile.snapshotEveryChoices)),
     quorums: drawQuorums(random, log),
   };
-  return { ...preset, configuration: { ...configuration, log: drawn }, rules, groups: [], crashes, events: [] };
+  return {
+    ...withoutNarration(preset),
+    configuration: { ...configuration, log: drawn },
+    rules,
+    groups: [],
+    crashes,
+    events: [],
+  };
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The facts that `until` can name in a lecture, such as "a3 promises 1.p1". Users' files contain these verbs, so they
+ * The facts that a lecture or a caption can name, such as "a3 promises 1.p1". Users' files contain these verbs, so they
  * never change. They are read from the trace, and no sentence of a screen takes part.
  */
 import type { Ballot, NodeId } from '../../paxos/ballot.js';
@@ -7,9 +7,9 @@ import { decisionUnitOf, labelOf, wordingOf } from '../../paxos/configuration.js
 import type { ClusterLayout } from '../../paxos/layout.js';
 import { commandsOf } from '../../paxos/encoding/command.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
-import { readEffect, type StepEvent } from '../../views/trace/step-events.js';
-import { TurningPointFold } from '../../views/trace/turning-points.js';
-import { messageTerm } from '../scenario/notation/terms.js';
+import { readEffect, type StepEvent } from './step-events.js';
+import { TurningPointFold } from './turning-points.js';
+import { messageName } from '../words/message-words.js';
 
 export const factVerbs = [
   ...(['submits', 'prepares', 'promises', 'proposes', 'adopts', 'accepts', 'rejects', 'preempted', 'chosen'] as const),
@@ -17,12 +17,23 @@ export const factVerbs = [
   ...(['crashes', 'restarts', 'pauses', 'resumes'] as const),
 ];
 
-type FactVerb = (typeof factVerbs)[number];
+export type FactVerb = (typeof factVerbs)[number];
+
+/** What may follow a verb. A value can be any text. */
+export function detailKindOf(verb: FactVerb): 'nothing' | 'ballot' | 'slot' | 'message' | 'text' {
+  const isAmong = (...verbs: readonly FactVerb[]): boolean => verbs.includes(verb);
+  if (isAmong('crashes', 'restarts', 'pauses', 'resumes', 'answers-read', 'answers-again')) return 'nothing';
+  if (isAmong('prepares', 'promises', 'rejects', 'preempted', 'leads')) return 'ballot';
+  if (isAmong('sends', 'receives')) return 'message';
+  return verb === 'executes' ? 'slot' : 'text';
+}
+
+export const isBallotText = (text: string): boolean => /^\d+\.\p{L}\S*$/u.test(text);
 
 /** `details` are the ballots, values, slots ("slot 3") or message names by which the fact can be narrowed down. */
 type Fact = { readonly verb: FactVerb; readonly details: readonly string[] };
 
-/** What an `until` line asks for. A part that is null matches anything. */
+/** What `until` or `when` asks for. A part that is null matches anything. */
 export type FactPattern = {
   readonly node: string | null;
   readonly verb: FactVerb | null;
@@ -33,7 +44,7 @@ export type FactPattern = {
 
 /** Parses "[NODE] VERB [DETAIL]", or a ballot alone. Returns null for other text. */
 export function parseFactPattern(text: string): FactPattern | null {
-  if (/^\d+\.\p{L}\S*$/u.test(text)) return { node: null, verb: null, detail: text };
+  if (isBallotText(text)) return { node: null, verb: null, detail: text };
   const words = text.split(' ');
   for (const place of [1, 0]) {
     const verb = factVerbs.find((known) => known === words[place]);
@@ -57,31 +68,46 @@ export function findFact(
 ): number | null {
   const [run] = records;
   if (run?.kind !== 'run') return null;
-  const layout = run.preset.configuration;
-  const turns = new TurningPointFold(turningPointsMax);
+  const reader = new FactReader(run.preset.configuration);
   for (const [index, record] of records.entries()) {
-    turns.fold(record);
-    if (index < after) continue;
-    const chosen = turns.turningPoints.flatMap(({ event, change }): readonly Fact[] =>
-      event === index + 1 && change.type === 'chosen'
-        ? [
-            {
-              verb: 'chosen',
-              details: detailsOf(layout, change.proposal.ballot, change.decree, [change.proposal.value]),
-            },
-          ]
-        : [],
-    );
-    const node: NodeId | null = record.kind === 'process' ? record.subject : record.node;
-    const matches = (pattern: FactPattern, { verb, details }: Fact): boolean =>
-      (pattern.node === null || (node !== null && pattern.node === labelOf(layout, node))) &&
-      (pattern.isMeant?.(record) ?? true) &&
-      (pattern.verb === null || pattern.verb === verb) &&
-      (pattern.detail === null || details.includes(pattern.detail));
-    if ([...factsOf(record, layout), ...chosen].some((fact) => patterns.some((pattern) => matches(pattern, fact))))
-      return index + 1;
+    reader.fold(record);
+    if (index >= after && patterns.some((pattern) => reader.matches(pattern))) return index + 1;
   }
   return null;
+}
+
+/** Takes all records of a run in order, and says which facts the newest one has. */
+export class FactReader {
+  readonly #turns = new TurningPointFold(turningPointsMax);
+  #record: TraceRecord | null = null;
+  #event = 0;
+
+  constructor(private readonly layout: ClusterLayout) {}
+
+  fold(record: TraceRecord): void {
+    this.#turns.fold(record);
+    this.#record = record;
+    this.#event++;
+  }
+
+  matches(pattern: FactPattern): boolean {
+    const record = this.#record;
+    if (record === null || pattern.isMeant?.(record) === false) return false;
+    const node: NodeId | null = record.kind === 'process' ? record.subject : record.node;
+    if (pattern.node !== null && (node === null || pattern.node !== labelOf(this.layout, node))) return false;
+    return [...factsOf(record, this.layout), ...this.#chosenFacts()].some(
+      ({ verb, details }) =>
+        (pattern.verb ?? verb) === verb && (pattern.detail === null || details.includes(pattern.detail)),
+    );
+  }
+
+  #chosenFacts(): readonly Fact[] {
+    return this.#turns.turningPoints.flatMap(({ event, change }) => {
+      if (event !== this.#event || change.type !== 'chosen') return [];
+      const { ballot, value } = change.proposal;
+      return { verb: 'chosen', details: detailsOf(this.layout, ballot, change.decree, [value]) };
+    });
+  }
 }
 
 /** A search needs only the turning points of the latest record. */
@@ -106,7 +132,7 @@ function inputFacts({ input, incarnation, effects }: StepRecord): readonly Fact[
     effects.some((effect) => effect.type === 'send' && effect.message.type === 'client-reply') &&
     !effects.some(({ type }) => type === 'applied');
   return [
-    plainFact('receives', messageTerm(input.message.type)),
+    plainFact('receives', messageName(input.message.type)),
     ...(isAnsweredAgain ? [plainFact('answers-again')] : []),
   ];
 }
@@ -143,7 +169,7 @@ function eventFacts(event: StepEvent, layout: ClusterLayout): readonly Fact[] {
       return [plainFact('answers-read')];
     case 'send': {
       const { message } = event;
-      const sends = plainFact('sends', messageTerm(message.type));
+      const sends = plainFact('sends', messageName(message.type));
       if (message.type === 'prepare' || message.type === 'slot-prepare')
         return [sends, fact('prepares', message.ballot)];
       const isRejection = message.type === 'rejected' || message.type === 'slot-rejected';

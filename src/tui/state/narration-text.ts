@@ -1,0 +1,123 @@
+/** What a preset file says at the viewed event: a caption, what comes next, how far it is, or that it is over. */
+import { timedCommandOf } from '../../faults/grammar/timed-command.js';
+import { paces } from '../../faults/pace.js';
+import { isProposal, ownRequestCount, plansWork, timeLimitMsOf } from '../../schema/planned-requests.js';
+import type { TimedEvent } from '../../schema/preset.js';
+import { type Ending, hasLoad, type Narration, type Remark } from '../../timeline/narration.js';
+import { isAlive } from '../../views/trace/node-view.js';
+import { formatThousands } from '../../views/words/words.js';
+import { truncate, widthOf } from '../terminal/width.js';
+import { runningMsBetween } from './clock.js';
+import { nodeOf, type RunFacts } from './facts.js';
+import { readingMsOf } from './narration-state.js';
+import type { State } from './state.js';
+
+export type NarratedFacts = RunFacts & { readonly narration: Narration };
+
+export const isNarrated = (facts: RunFacts): facts is NarratedFacts => facts.narration != null;
+
+const shownEventOf = ({ viewedEvent, events }: RunFacts): number => viewedEvent?.event ?? events.total;
+
+export const remarksSoFar = (facts: NarratedFacts): readonly Remark[] =>
+  facts.narration.remarks.filter(({ event }) => event <= shownEventOf(facts));
+
+export function endingSoFar(facts: NarratedFacts): Ending | null {
+  const { ending } = facts.narration;
+  return ending !== null && ending.event <= shownEventOf(facts) ? ending : null;
+}
+
+/** The remark to be read now. If the run does not wait for one, it stays for its reading time, or until the next. */
+export function currentRemark(state: State, facts: NarratedFacts): Pick<Remark, 'number' | 'text'> | null {
+  if (state.narration === null || facts.endReason !== null || endingSoFar(facts)?.type === 'changed') return null;
+  const { stop, isRead, toldAtMs } = state.narration;
+  const { teaches } = facts.narration;
+  const remark = remarksSoFar(facts).at(-1);
+  if (remark === undefined) return teaches === null ? null : { number: 0, text: teaches };
+  const isPresent = state.atEvent === null;
+  if (isPresent && (stop !== null || isRead)) return isRead ? null : remark;
+  // Virtual time jumps ahead in a silence, and stands still when a simulation has nothing left to do.
+  const goesByWall = isPresent && facts.clockState === 'running';
+  const ageMs = goesByWall ? state.nowMs - toldAtMs : runningMsBetween(facts, remark.atMs, facts.elapsedMs);
+  return ageMs < readingMsOf(remark.text) ? remark : null;
+}
+
+export const remarkLabel = (number: number, { captions }: Narration): string =>
+  number === 0 ? 'Demo' : `${number}/${captions.length}`;
+
+/** The outcome's sentence, and a second one if a caption was left out. */
+export function endTexts({ text, missed }: Ending & { type: 'outcome' }, { captions }: Narration): readonly string[] {
+  if (missed === null) return [`${text}.`];
+  return [`${text}.`, `Caption ${captions.indexOf(missed) + 1} never came: "${missed.when}".`];
+}
+
+const restOfPlan = (facts: NarratedFacts): readonly TimedEvent[] =>
+  facts.endReason === null ? facts.narration.entriesAfter(shownEventOf(facts)) : [];
+
+const entryText = ({ action }: TimedEvent, { narration }: NarratedFacts): string =>
+  timedCommandOf(action, narration.preset.configuration).command;
+
+/** The entries that are still to come, each with its time. */
+export const plannedEntries = (facts: RunFacts): readonly { readonly when: string; readonly command: string }[] =>
+  isNarrated(facts)
+    ? restOfPlan(facts).map((entry) => ({ when: countdownText(entry.atMs, facts), command: entryText(entry, facts) }))
+    : [];
+
+/** Such as "Next: kill leader, in 4 s"; null if the plan is over. */
+export function nextText(facts: NarratedFacts, columns: number): string | null {
+  const rest = restOfPlan(facts);
+  const [first] = rest;
+  if (first === undefined) return null;
+  const [, second, ...others] = rest.filter(({ atMs }) => atMs === first.atMs);
+  const command = entryText(first, facts);
+  const when = `, ${countdownText(first.atMs, facts)}`;
+  const both = second === undefined || others.length > 0 ? null : `Next: ${command} and ${entryText(second, facts)}`;
+  if (both !== null && widthOf(both + when) <= columns) return truncate(both + when, columns);
+  const end = second === undefined ? when : ` and ${others.length + 1} more${when}`;
+  return truncate(`Next: ${command}`, columns - widthOf(end)) + end;
+}
+
+/** Such as "in 4 s", for a time of the plan. In a fast-forward, whose end nobody knows, it counts down faster. */
+function countdownText(presetMs: number, facts: NarratedFacts): string {
+  const leftMs = (presetMs - facts.narration.presetMsAt(facts.elapsedMs)) * paces[facts.pace].timeScale;
+  const seconds = Math.max(1, Math.ceil(leftMs / 1_000));
+  return seconds < 180 ? `in ${seconds} s` : `in ${Math.round(seconds / 60)} min`;
+}
+
+function areClientsIdle(facts: NarratedFacts): boolean {
+  const { requests } = facts.cluster;
+  if (requests.waiting > 0 || hasLoad(facts.cluster)) return false;
+  return facts.narration.preset.clients.every((plan) => {
+    const node = nodeOf(facts, plan.node);
+    const isOff = node === null || !isAlive(node) || (plan.workload !== undefined && node.client?.workload === null);
+    return isOff || requests.answeredSinceStart(plan.node) >= ownRequestCount(plan);
+  });
+}
+
+/** How far the run is, or what it lacks for its end. `isUnderWay` says whether a faster pace would help. */
+export function demoProgressOf(facts: NarratedFacts): { readonly text: string; readonly isUnderWay: boolean } {
+  const { narration, cluster, viewedEvent, endReason, mayControl } = facts;
+  const { preset } = narration;
+  const standing = (text: string) => ({ text, isUnderWay: false });
+  const underWay = (text: string) => ({ text, isUnderWay: true });
+  const outcome = viewedEvent?.isPast === true ? null : narration.outcome;
+  if (endingSoFar(facts)?.type === 'changed')
+    return standing(`${mayControl ? 'You have' : 'A user has'} changed the run, so the demo says no more.`);
+  if (facts.verdict.state === 'violated') return standing('A property is violated: v shows the evidence.');
+  if (!plansWork(preset)) return standing(`This preset plans no request${mayControl ? ': p sends one' : ''}.`);
+  if (outcome?.state === 'failed') return standing(`Not as expected: ${outcome.text}.`);
+  if (endReason !== null) return standing(`The run stops here: ${outcome?.text ?? 'its plan was not over'}.`);
+  if (preset.expect.outcome === 'undecided' && restOfPlan(facts).length === 0)
+    return underWay(`The demo ends ${countdownText(timeLimitMsOf(preset), facts)} if nothing is decided`);
+  if (hasLoad(cluster)) return underWay(`A load goes on: ${formatThousands(cluster.requests.answered)} answered`);
+  if (outcome?.state === 'open' && areClientsIdle(facts)) return standing(`Not over yet: ${outcome.text}.`);
+  return underWay(answersText(facts));
+}
+
+function answersText({ narration: { preset }, cluster: { requests } }: NarratedFacts): string {
+  const actions = preset.events.map(({ action }) => action);
+  const answered = formatThousands(requests.answered);
+  // How many requests these make depends on the run.
+  if (actions.some(({ type }) => type === 'load' || type === 'next-decree')) return `${answered} answered`;
+  const planned = preset.clients.reduce((sum, plan) => sum + ownRequestCount(plan), actions.filter(isProposal).length);
+  return `${answered} of ${formatThousands(Math.max(planned, requests.asked))} answered`;
+}
