@@ -139,7 +139,7 @@ async function measureLoss({ shows, press, screenshot }, save) {
   save('requests.svg', screenshot());
   await press('+', /4x slow/);
   await press('+', /full speed/);
-  await press('b', /load on/);
+  await press('b', /load 16/);
   await sleep(periodMs);
   await press('L20\r', /\d:\d\d +loss 20%/);
   await sleep(periodMs);
@@ -153,7 +153,7 @@ async function chartFaults({ shows, press, screenshot }, save) {
   await press('+', /4x slow/);
   await press('+', /full speed/);
   await press('T', /\? help/);
-  await press('b6', /load on/);
+  await press('b6', /load 16/);
   await sleep(periodMs);
   await press('X', /r0 killed/);
   await sleep(periodMs);

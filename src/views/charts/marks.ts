@@ -3,6 +3,7 @@ import { pushAll } from '../../collections/long-lists.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { Fault } from '../../faults/grammar/fault.js';
 import { namedNodesIn, nodesText } from '../../faults/grammar/fault-grammar.js';
+import { loadCommandText } from '../../faults/grammar/load-command.js';
 import { nodeTableTextOf } from '../../faults/grammar/node-fault-kinds.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -70,14 +71,17 @@ export function changesText(changes: readonly RunChange[], configuration: Cluste
   for (const change of changes) {
     const key = change.type === 'pace' ? change.type : phraseOf(change, '', configuration);
     const nodes = alike.get(key)?.nodes ?? new Set();
-    const node = nodeOf(change);
+    const node = change.type === 'load' ? change.client : nodeOf(change);
     if (node !== null) nodes.add(node);
     // What happened last is named last. Of several paces, it is the only one that lasts.
     alike.delete(key);
     alike.set(key, { change, nodes });
   }
   return [...alike.values()]
-    .map(({ change, nodes }) => phraseOf(change, nodesName(nodes, configuration), configuration))
+    .map(({ change, nodes }) => {
+      const isLoadOfAll = change.type === 'load' && configuration.clients.every((client) => nodes.has(client));
+      return phraseOf(change, isLoadOfAll ? '' : nodesName(nodes, configuration), configuration);
+    })
     .join(', ');
 }
 
@@ -114,7 +118,7 @@ function eventPhrase(change: RunChange, who: string, configuration: ClusterLayou
       if (change.all.length === 0) return 'network healed';
       return listed(change.begun) || `end of ${listed(change.ended)}`;
     case 'load':
-      return change.isOn ? 'load on' : 'load off';
+      return `${change.workload?.type === 'lanes' ? 'load on' : loadCommandText(change.workload)} ${who}`.trim();
     case 'pace':
       return `pace ${change.pace}`;
   }

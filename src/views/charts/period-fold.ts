@@ -1,15 +1,18 @@
 /**
  * Divides a run into periods, and counts the answers, waits and pauses in the time of each. The rules are in
- * docs/dashboard.md. Events must come in the order of time, but those of one moment may come in any order. An event
+ * docs/limits.md. Events must come in the order of time, but those of one moment may come in any order. An event
  * that is late all the same is counted in the period of its time, and revises no pause and no period's beginning.
  */
 import { firstPlace } from '../../collections/binary-search.js';
 import { type ChangeKind, faultsLeftBy, kindOfChange, type RunChange, sameGroupMs } from './changes.js';
 import { Period } from './period.js';
-import type { ChartEvent } from './recent-events.js';
+import type { ChartEvent, ReportSpan } from './recent-events.js';
 
 /** Changes that share a mark, and after the start a period. */
 export type ChangeGroup = { readonly atMs: number; readonly kind: ChangeKind; readonly changes: readonly RunChange[] };
+
+/** `loadSize` holds from the change on. */
+type TimedChange = { readonly atMs: number; readonly change: RunChange; readonly loadSize: number | null };
 
 export const periodsMax = 200;
 export const marksMax = 1_000;
@@ -21,7 +24,7 @@ export class PeriodFold {
   /** This list and the next are replaced and never changed. */
   groups: readonly ChangeGroup[] = [];
   /** The changes that no event has reached yet, by time. */
-  private upcoming: readonly { readonly atMs: number; readonly change: RunChange }[] = [];
+  private upcoming: readonly TimedChange[] = [];
   /** The start includes this moment. */
   private firstAnswerAtMs = Number.POSITIVE_INFINITY;
   /** The moment of the newest event of a request or change, and how many answers it has had. */
@@ -40,23 +43,28 @@ export class PeriodFold {
     return Object.assign(new PeriodFold(), this, { periods: [...this.periods], ownPeriods: new Set() });
   }
 
-  /** A change may be announced at any time before the events that follow it. */
-  expect(change: RunChange, atMs: number): void {
-    const place = firstPlace(this.upcoming, (each) => each.atMs > atMs);
-    this.upcoming = this.upcoming.toSpliced(place, 0, { atMs, change });
+  startWithLoad(size: number | null): void {
+    const start = this.#changeable(0);
+    if (start !== null) start.lastLoadSize = size;
   }
 
-  add({ type, fromMs, atMs, count }: ChartEvent): void {
+  /** A change may be announced at any time before the events that follow it. */
+  expect(timed: TimedChange): void {
+    const place = firstPlace(this.upcoming, (each) => each.atMs > timed.atMs);
+    this.upcoming = this.upcoming.toSpliced(place, 0, timed);
+  }
+
+  add(event: ChartEvent): void {
+    const { type, atMs, count, report } = event;
     this.#applyChangesUntil(atMs);
-    if (type === 'waited') this.#changeable(this.#indexAt(atMs))?.waits.add(atMs - fromMs, count);
-    else if (type === 'lost' || type === 'arrived') this.#count(type, atMs, count);
-    else {
+    if (type === 'asked' || type === 'answered' || type === 'given-up') {
       this.#advance(atMs);
+      if (type === 'given-up' && this.waiting > 0) this.#noteSeenWaiting();
       this.waiting += type === 'asked' ? count : -count;
-      // Below the trace level `steps`, a request may begin and end between two reports.
-      if (fromMs < atMs) this.#changeable(this.#indexAt(atMs))?.noteBusy(fromMs, atMs);
       if (type === 'answered') this.#answer(atMs, count);
     }
+    if (report === undefined) this.#count(event, this.#indexAt(atMs));
+    else this.#countReported(event, report);
   }
 
   /** Returns a copy in which the run has gone on until `endMs` without another event. */
@@ -70,9 +78,40 @@ export class PeriodFold {
     return fork;
   }
 
-  #count(name: 'answered' | 'lost' | 'arrived', atMs: number, count: number): void {
-    const period = this.#changeable(this.#indexAt(atMs));
-    if (period !== null) period[name] += count;
+  #count({ type, fromMs, atMs, count, report }: ChartEvent, index: number): void {
+    const period = this.#changeable(index);
+    if (period === null || type === 'asked' || type === 'given-up' || type === 'unreported') return;
+    if (type === 'waited') period.addWait(atMs - fromMs, count);
+    else period[type] += count;
+    if (type !== 'answered' || report === undefined) return;
+    // A request may begin and end between two reports.
+    period.noteBusy(fromMs, atMs);
+    period.addReport(report.node, count);
+  }
+
+  /**
+   * A report counts in the period that holds all its time. One that spans several counts in none, since it does not say
+   * on which side of a change an answer came. The time that a client could not report is left out likewise.
+   */
+  #countReported(event: ChartEvent, { node, fromMs }: ReportSpan): void {
+    const { type, atMs, count } = event;
+    const first = firstPlace(this.periods, (each) => each.fromMs > fromMs) - 1;
+    const last = firstPlace(this.periods, (each) => each.fromMs >= atMs) - 1;
+    if (first >= last && type !== 'unreported') {
+      this.#count(event, fromMs < atMs ? last : this.#indexAt(atMs));
+      return;
+    }
+    if (type === 'waited' || type === 'asked' || type === 'given-up') return;
+    for (let index = first; index <= last; index++) {
+      const period = this.#changeable(index);
+      if (period === null) continue;
+      const toMs = Math.min(atMs, this.periods[index + 1]?.fromMs ?? atMs);
+      const leftOutMs = toMs - Math.max(fromMs, period.fromMs);
+      if (type !== 'unreported') period.leftOut[type] += (count * leftOutMs) / (atMs - fromMs);
+      if (type === 'lost' || type === 'arrived') continue;
+      period.noteBusy(fromMs, toMs);
+      period.leaveOut(node, fromMs, toMs);
+    }
   }
 
   #answer(atMs: number, count: number): void {
@@ -82,7 +121,6 @@ export class PeriodFold {
       const faults = faultsLeftBy(this.periods[0]?.changes ?? []);
       this.#begin(new Period(this.nowMs, faults.length > 0 ? 'fault' : 'calm', faults));
     }
-    this.#count('answered', atMs, count);
   }
 
   #advance(toMs: number): void {
@@ -101,6 +139,16 @@ export class PeriodFold {
   #closeMoment(): void {
     if (this.waiting <= 0) this.pauseFromMs = null;
     else if (this.answeredNow > 0 || this.pauseFromMs === null) this.pauseFromMs = this.nowMs;
+    if (this.waiting > 0) this.#noteSeenWaiting();
+  }
+
+  /** The moment of a change is the end of one period, and the beginning of the next. */
+  #noteSeenWaiting(): void {
+    for (let index = this.periods.length - 1; index >= 0; index--) {
+      const period = this.#changeable(index);
+      period?.noteSeenWaiting(this.nowMs);
+      if (period?.fromMs !== this.nowMs) return;
+    }
   }
 
   /** The part of the present pause that lies in the newest period. */
@@ -129,11 +177,11 @@ export class PeriodFold {
     for (let next = this.upcoming[0]; next !== undefined && next.atMs <= toMs; next = this.upcoming[0]) {
       this.upcoming = this.upcoming.slice(1);
       this.#advance(next.atMs);
-      this.#apply(next.change);
+      this.#apply(next);
     }
   }
 
-  #apply(change: RunChange): void {
+  #apply({ change, loadSize }: TimedChange): void {
     const { nowMs, firstAnswerAtMs } = this;
     const kind = kindOfChange(change);
     const isStart = nowMs <= firstAnswerAtMs;
@@ -145,10 +193,13 @@ export class PeriodFold {
     else this.groups = [...this.groups.slice(1 - marksMax), { atMs: nowMs, kind, changes: [change] }];
     if (!joins && !isStart) this.#begin(new Period(nowMs, kind, []));
     const period = this.#changeable(isStart ? 0 : this.periods.length - 1);
-    if (period !== null) period.changes = [...period.changes.slice(1 - marksMax), change];
+    if (period === null) return;
+    period.changes = [...period.changes.slice(1 - marksMax), change];
+    period.lastLoadSize = loadSize;
   }
 
   #begin(period: Period): void {
+    period.lastLoadSize = this.periods.at(-1)?.lastLoadSize ?? null;
     this.periods.push(period);
     if (this.keepsAllPeriods || this.periods.length <= periodsMax) return;
     for (const dropped of this.periods.splice(0, 1)) this.ownPeriods.delete(dropped);

@@ -47,8 +47,8 @@ const periodColumns = [
     heading: 'answers',
     holds: 'figure',
     yields: 1,
-    cell: ({ answered }) => figure(answered, formatThousands),
-    plain: ({ answered }) => answered,
+    cell: (period) => ({ text: answersText(period), tone: 'plain' }),
+    plain: ({ answered, lacksAnswers, rate }) => (lacksAnswers && answered === 0 && rate === null ? null : answered),
   },
   { heading: 'answers/s', holds: 'figure', yields: null, cell: rateCell, plain: ({ rate }) => rate },
   {
@@ -70,6 +70,14 @@ const periodColumns = [
   { heading: 'lost', holds: 'figure', yields: 2, cell: lostCell, plain: lostPercent, unit: '%' },
 ] as const satisfies readonly Column[];
 
+/** Spreadsheets address a column by its place, so a new one goes last. */
+const csvColumns: readonly Pick<Column, 'heading' | 'plain' | 'unit'>[] = [
+  ...periodColumns,
+  { heading: 'mean wait', plain: ({ meanWaitMs }) => meanWaitMs, unit: 'ms' },
+  { heading: 'p99 wait', plain: ({ waits }) => waits.percentileMs(99), unit: 'ms' },
+  { heading: 'load', plain: ({ hasMixedLoads, lastLoadSize }) => (hasMixedLoads ? null : lastLoadSize) },
+];
+
 type Heading = (typeof periodColumns)[number]['heading'];
 export type PeriodRow = { readonly [heading in Heading]: Toned };
 
@@ -84,12 +92,11 @@ export function periodRows(periods: readonly Period[], facts: TableFacts): reado
 
 /** The headings with their units, and then a row of plain values for each period. */
 export function plainTable(periods: readonly Period[], facts: TableFacts): readonly (readonly string[])[] {
-  const columns: readonly Column[] = periodColumns;
   const textOf = (value: number | string | null): string =>
     typeof value === 'number' ? String(Number(value.toFixed(3))) : (value ?? '');
   return [
-    columns.map(({ heading, unit }) => (unit === undefined ? heading : `${heading} (${unit})`)),
-    ...periods.map((period) => columns.map(({ plain }) => textOf(plain(period, facts)))),
+    csvColumns.map(({ heading, unit }) => (unit === undefined ? heading : `${heading} (${unit})`)),
+    ...periods.map((period) => csvColumns.map(({ plain }) => textOf(plain(period, facts)))),
   ];
 }
 
@@ -146,9 +153,13 @@ function changeCell({ kind, changes }: Period, { configuration }: TableFacts): T
   return { text, tone: lookOf(changes).tone };
 }
 
+const answersText = ({ answered, lacksAnswers }: Period): string =>
+  `${formatThousands(answered)}${lacksAnswers ? '+' : ''}`;
+
 /** The count stands in for a missing rate, since a narrow screen has no column for it. */
-function rateCell({ rate, answered }: Period): Toned {
-  return rate === null && answered > 0 ? dim(`${formatThousands(answered)} in all`) : figure(rate, formatRate);
+function rateCell(period: Period): Toned {
+  const { rate, answered } = period;
+  return rate === null && answered > 0 ? dim(`${answersText(period)} in all`) : figure(rate, formatRate);
 }
 
 function pauseCell({ longestPauseMs, isPauseGrowing }: Period, { isCounted }: TableFacts): Toned {

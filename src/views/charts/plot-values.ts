@@ -22,6 +22,7 @@ type Span = { readonly fromMs: number; readonly toMs: number };
 
 type Row = Span & {
   readonly period: Period;
+  readonly counts: Counts;
   /** How many of the row's events lie before the column. */
   countBefore(name: CountName, column: number): number;
 };
@@ -40,7 +41,7 @@ export function plotValuesOf(source: PlotSource): { rates: readonly number[]; lo
   const rates = columns.map(() => 0);
   const lossPercents = columns.map(() => 0);
   for (const row of rowsOf(source)) {
-    const { period, fromMs, toMs, countBefore } = row;
+    const { period, counts, fromMs, toMs, countBefore } = row;
     const countIn = (name: CountName, { from, to }: Bar): number => countBefore(name, to) - countBefore(name, from);
     // The column of a mark belongs to the row that it begins, unless the row before would then not be seen.
     const nextRowColumn = toMs < endMs ? Math.floor(toMs / columnMs) : columns.length;
@@ -57,8 +58,8 @@ export function plotValuesOf(source: PlotSource): { rates: readonly number[]; lo
       const durationMs = period.rate === null ? Math.max(bar.durationMs, columnMs) : bar.durationMs;
       draw('answered', bar, (1_000 * countIn('answered', bar)) / durationMs);
     }
-    if (period.lost === 0) continue;
-    for (const bar of barsOf(row, (messagesPerBar * (toMs - fromMs)) / (period.lost + period.arrived), source)) {
+    if (counts.lost === 0) continue;
+    for (const bar of barsOf(row, (messagesPerBar * (toMs - fromMs)) / (counts.lost + counts.arrived), source)) {
       const lost = countIn('lost', bar);
       if (lost > 0) draw('lost', bar, (100 * lost) / (lost + countIn('arrived', bar)));
     }
@@ -70,10 +71,10 @@ export function plotValuesOf(source: PlotSource): { rates: readonly number[]; lo
  * How many columns without an event lie together here; infinite before the row's first event and after its last. A bar
  * bridges only the gaps that are narrower than itself, so it does not reach into an outage.
  */
-function gapAt({ period, countBefore }: Row, name: CountName, column: number): number {
+function gapAt({ counts, countBefore }: Row, name: CountName, column: number): number {
   const before = countBefore(name, column);
   if (countBefore(name, column + 1) > before) return 0;
-  if (before === 0 || before === period[name]) return Number.POSITIVE_INFINITY;
+  if (before === 0 || before === counts[name]) return Number.POSITIVE_INFINITY;
   let from = column;
   let to = column;
   while (countBefore(name, from - 1) === before) from--;
@@ -85,19 +86,29 @@ function gapAt({ period, countBefore }: Row, name: CountName, column: number): n
 function rowsOf({ columns, periods, endMs }: PlotSource): readonly Row[] {
   const beforeColumns = runningSums(columns);
   const all = [...droppedPeriodsAsOne(periods, sumOfBuckets(columns)), ...periods];
-  const beforeRows = runningSums(all);
-  return all.map((period, index) => ({
-    period,
-    fromMs: period.fromMs,
-    toMs: all[index + 1]?.fromMs ?? endMs,
-    countBefore(name, column) {
-      if (column <= 0) return 0;
-      if (column >= columns.length) return period[name];
-      const count = (beforeColumns[column]?.[name] ?? 0) - (beforeRows[index]?.[name] ?? 0);
-      // A report of counts is divided among buckets, which leaves rounding errors.
-      return Math.min(period[name], Math.max(0, Math.round(count * 1_000) / 1_000));
-    },
-  }));
+  const beforeRows = runningSums(all.map(countsOf));
+  return all.map((period, index) => {
+    const counts = countsOf(period);
+    return {
+      period,
+      counts,
+      fromMs: period.fromMs,
+      toMs: all[index + 1]?.fromMs ?? endMs,
+      countBefore(name, column) {
+        if (column <= 0) return 0;
+        if (column >= columns.length) return counts[name];
+        const count = (beforeColumns[column]?.[name] ?? 0) - (beforeRows[index]?.[name] ?? 0);
+        return rounded(counts[name] - count) <= 0 ? counts[name] : Math.max(0, rounded(count));
+      },
+    };
+  });
+}
+
+/** A report of counts is divided among buckets, which leaves rounding errors. */
+const rounded = (count: number): number => Math.round(count * 1_000) / 1_000;
+
+function countsOf({ answered, lost, arrived, leftOut }: Period): Counts {
+  return { answered: answered + leftOut.answered, lost: lost + leftOut.lost, arrived: arrived + leftOut.arrived };
 }
 
 /** The sums of the first 0, 1, 2, ... parts. */
@@ -116,14 +127,15 @@ function droppedPeriodsAsOne(kept: readonly Period[], total: Counts): readonly P
   if (oldest === undefined || oldest.kind === 'start') return [];
   const dropped = new Period(0, 'start', []);
   for (const name of countNames)
-    dropped[name] = kept.reduce((rest, each) => rest - each[name], Math.round(total[name]));
+    dropped[name] = kept.reduce((rest, each) => rest - countsOf(each)[name], Math.round(total[name]));
   dropped.noteBusy(0, oldest.fromMs);
   return [dropped];
 }
 
 /** Like the table, they leave out the idle time at either end, unless it has answers whose requests are unknown. */
 function answerBars(row: Row, source: PlotSource): readonly Bar[] {
-  const { answered, waits, busyFromMs, busyToMs } = row.period;
+  const { waits, busyFromMs, busyToMs } = row.period;
+  const { answered } = row.counts;
   if (answered === 0) return [];
   const { columnMs } = source;
   const isAllInBusyTime =

@@ -3,10 +3,10 @@ import { maxOf, minOf } from '../../collections/long-lists.js';
 import { formatDuration, formatGrowingWait, formatRate } from '../words/figures.js';
 import { formatCount, formatThousands } from '../words/words.js';
 import { type Bucket, sumOfBuckets } from './buckets.js';
-import type { Period } from './period.js';
+import { type Period, reportSpanMaxMs } from './period.js';
 import { plotValuesOf } from './plot-values.js';
 import { noRequestsText } from './request-bars.js';
-import { reportSpanMaxMs, type Series } from './series.js';
+import type { Series } from './series.js';
 import { dim, type Tone, type Toned } from './toned.js';
 
 export type Plot = {

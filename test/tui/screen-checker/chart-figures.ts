@@ -127,7 +127,7 @@ function tableFigures(pane: readonly string[], rows: readonly TableRow[], { pres
 function cellTexts(row: TableRow, isExact: boolean): Record<(typeof headings)[number], string | null> {
   const { answerCount, medianWaitMs } = row;
   return {
-    answers: countText(answerCount),
+    answers: `${countText(answerCount)}${row.lacksAnswers ? '+' : ''}`,
     'answers/s': rateOrCountText(row, isExact),
     'median wait': medianWaitMs === undefined ? '–' : durationText(medianWaitMs),
     'longest pause': isExact ? pauseText(row) : 'unknown',
@@ -136,8 +136,8 @@ function cellTexts(row: TableRow, isExact: boolean): Record<(typeof headings)[nu
 }
 
 /** Counts do not say when a request waited, so below the trace level `steps` the rate has no second count. */
-function rateOrCountText({ answerCount, answersPerSecond }: TableRow, isExact: boolean): string | null {
-  if (answerCount >= 1 && answerCount <= 9) return `${answerCount} in all`;
+function rateOrCountText({ answerCount, lacksAnswers, answersPerSecond }: TableRow, isExact: boolean): string | null {
+  if (answerCount >= 1 && answerCount <= 9) return `${answerCount}${lacksAnswers ? '+' : ''} in all`;
   if (!isExact) return null;
   if (answersPerSecond !== undefined) return rateText(answersPerSecond);
   return answerCount === 0 ? '–' : `${countText(answerCount)} in all`;

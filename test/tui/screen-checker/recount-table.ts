@@ -1,4 +1,4 @@
-/** A second count of the table under the plots, from "How the table counts" in docs/dashboard.md. */
+/** A second count of the table under the plots, from the rules in docs/limits.md. */
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
@@ -10,6 +10,7 @@ type Change = { readonly atMs: number; readonly kind: 'fault' | 'repair' | 'sett
 export type TableRow = {
   readonly fromMs: number;
   readonly answerCount: number;
+  readonly lacksAnswers: boolean;
   readonly answersPerSecond: number | undefined;
   readonly medianWaitMs: number | undefined;
   readonly longestPause: { readonly ms: number; readonly isGrowing: boolean } | undefined;
@@ -26,7 +27,9 @@ export function recountTable(raw: readonly TraceRecord[], recount: Recount, endM
   const busy = busySpans(recount, endMs);
   const pauses = busy.flatMap((span) => cutAt(span, answersMs));
   const messages = messagesOf(records);
+  const reports = reportsOf(records);
   return rows.map((row) => {
+    if (!hasSteps(recount.preset)) return reportedRow(row, rows, reports);
     const isInRow = (atMs: number): boolean => rowAt(rows, atMs) === row;
     const answerCount = answersMs.filter(isInRow).length;
     const own = busy.filter(({ fromMs, toMs }) => fromMs < row.toMs && toMs > row.fromMs);
@@ -43,7 +46,8 @@ export function recountTable(raw: readonly TraceRecord[], recount: Recount, endM
     return {
       fromMs: row.fromMs,
       answerCount,
-      answersPerSecond: busyMs > 0 && hasSteps(recount.preset) ? (1_000 * answerCount) / busyMs : undefined,
+      lacksAnswers: false,
+      answersPerSecond: busyMs > 0 ? (1_000 * answerCount) / busyMs : undefined,
       medianWaitMs: percentile(
         waits.map(({ waitMs }) => waitMs),
         0.5,
@@ -52,6 +56,66 @@ export function recountTable(raw: readonly TraceRecord[], recount: Recount, endM
       lostCount: ownMessages.reduce((sum, { lost }) => sum + lost, 0),
       arrivedCount: ownMessages.reduce((sum, { arrived }) => sum + arrived, 0),
     };
+  });
+}
+
+type Report = Span & {
+  readonly answerCount: number;
+  readonly mayHaveAnswers: boolean;
+  readonly waitsMs: readonly number[];
+  readonly lost: number;
+  readonly arrived: number;
+};
+
+function reportedRow(row: Span, rows: readonly Span[], reports: readonly Report[]): TableRow {
+  const isInside = ({ fromMs, toMs }: Span): boolean =>
+    fromMs === toMs ? rowAt(rows, toMs) === row : row.fromMs <= fromMs && toMs <= row.toMs;
+  const overlaps = ({ fromMs, toMs }: Span): boolean => Math.max(fromMs, row.fromMs) < Math.min(toMs, row.toMs);
+  const own = reports.filter(isInside);
+  return {
+    fromMs: row.fromMs,
+    answerCount: own.reduce((sum, { answerCount }) => sum + answerCount, 0),
+    lacksAnswers: reports
+      .filter(overlaps)
+      .some((each) => each.mayHaveAnswers || (each.answerCount > 0 && !isInside(each))),
+    answersPerSecond: undefined,
+    medianWaitMs: percentile(
+      own.flatMap(({ waitsMs }) => waitsMs),
+      0.5,
+    ),
+    longestPause: undefined,
+    lostCount: own.reduce((sum, { lost }) => sum + lost, 0),
+    arrivedCount: own.reduce((sum, { arrived }) => sum + arrived, 0),
+  };
+}
+
+/** The reports of counts, and those that killed or paused clients owe. */
+function reportsOf(records: readonly TraceRecord[]): readonly Report[] {
+  const none = { atMs: 0, invoked: 0, answered: 0, lost: 0, received: 0 };
+  const latest = new Map<NodeId, typeof none & { readonly pausedAtMs?: number }>();
+  return records.flatMap((record): readonly Report[] => {
+    if (record.kind !== 'counts' && record.kind !== 'process') return [];
+    const { atMs } = record;
+    const node = record.kind === 'counts' ? record.node : record.subject;
+    const before = latest.get(node) ?? { ...none, pausedAtMs: atMs };
+    const span = { fromMs: Math.max(before.atMs, (before.pausedAtMs ?? atMs) - 500), toMs: atMs };
+    if (record.kind === 'process') {
+      if (record.event.type === 'spawned') latest.set(node, { ...none, atMs });
+      if (record.event.type === 'paused') latest.set(node, { pausedAtMs: atMs, ...before });
+      const mayHaveAnswers = ['exited', 'paused'].includes(record.event.type) && before.invoked > before.answered;
+      return [{ ...span, mayHaveAnswers, answerCount: 0, waitsMs: [], lost: 0, arrived: 0 }];
+    }
+    latest.set(node, record);
+    return [
+      {
+        ...span,
+        mayHaveAnswers: false,
+        answerCount: record.answered - before.answered,
+        waitsMs: record.latencies.flatMap(({ us, count }) => Array<number>(count).fill(us / 1_000)),
+        lost: record.lost - before.lost,
+        arrived: record.received - before.received,
+      },
+    ];
   });
 }
 
@@ -73,20 +137,23 @@ function rowsOf(records: readonly TraceRecord[], firstAnswerMs: number): readonl
 /** Knows the changes that the random users make. */
 function changesOf(records: readonly TraceRecord[]): readonly Change[] {
   const changes: Change[] = [];
-  const loaded = new Set<NodeId>();
+  const loads = new Map<string, unknown>();
   let rules: readonly unknown[] = [];
   let pace = '';
   for (const record of records) {
     const note = (kind: Change['kind']): void => void changes.push({ atMs: record.atMs, kind });
+    const noteLoad = (workload: unknown): void => {
+      const process = `${record.node} ${record.incarnation}`;
+      if (!isDeepStrictEqual(loads.get(process), workload)) note('setting');
+      loads.set(process, workload);
+    };
     if (record.kind === 'run') pace = record.preset.pace;
     else if (record.kind === 'pace' && record.pace !== pace) {
       pace = record.pace;
       note('setting');
-    } else if (record.kind === 'step' && record.input.type === 'load') note('setting');
-    else if (record.kind === 'counts' && record.workload !== undefined) {
-      if (loaded.has(record.node) !== (record.workload !== null)) note('setting');
-      loaded[record.workload === null ? 'delete' : 'add'](record.node);
-    } else if (record.kind === 'faults' && !isDeepStrictEqual(record.settings.rules, rules)) {
+    } else if (record.kind === 'step' && record.input.type === 'load') noteLoad(record.input.workload);
+    else if (record.kind === 'counts') noteLoad(record.workload);
+    else if (record.kind === 'faults' && !isDeepStrictEqual(record.settings.rules, rules)) {
       note(
         record.settings.rules.every((rule) => rules.some((old) => isDeepStrictEqual(old, rule))) ? 'repair' : 'fault',
       );
@@ -127,15 +194,11 @@ function cutAt({ fromMs, toMs }: Span, timesMs: readonly number[]): readonly Spa
 
 /** The random users duplicate no messages. */
 function messagesOf(records: readonly TraceRecord[]) {
-  const reports = new Map<string, { readonly lost: number; readonly received: number }>();
   return records.flatMap((record) => {
-    const { atMs, node, incarnation } = record;
+    const { atMs, node } = record;
     if (record.kind === 'fate' && record.fate === 'lost') return { atMs, lost: 1, arrived: 0 };
     if (record.kind === 'step' && record.input.type === 'message' && record.input.from !== node)
       return { atMs, lost: 0, arrived: 1 };
-    if (record.kind !== 'counts') return [];
-    const before = reports.get(`${node} ${incarnation}`) ?? { lost: 0, received: 0 };
-    reports.set(`${node} ${incarnation}`, record);
-    return { atMs, lost: record.lost - before.lost, arrived: record.received - before.received };
+    return [];
   });
 }

@@ -21,12 +21,17 @@ test('numbers are plain and have one unit, a missing figure is empty, and text i
     request(3_000, 5_400),
   );
   expect(text.split('\r\n').toSpliced(1, 1)).toEqual([
-    'from (s),change,answers,answers/s,median wait (ms),longest pause (ms),lost (%)',
-    '0.5,no fault,1200,2000,0.5,0.5,',
-    '2.5,"loss 30%, r1 killed",1,,2400,2400,100',
+    'from (s),change,answers,answers/s,median wait (ms),longest pause (ms),lost (%),mean wait (ms),p99 wait (ms),load',
+    '0.5,no fault,1200,2000,0.5,0.5,,0.5,0.5,',
+    '2.5,"loss 30%, r1 killed",1,,2400,2400,100,2400,2400,',
     '',
   ]);
   expect(warnings).toEqual([]);
+});
+
+test('the mean and the 99th percentile show the few long waits that the median hides', () => {
+  const { text } = csvAfter(steady(1_000, 1_980, 10), request(2_000, 2_304), request(3_000, 3_904));
+  expect(text).toMatch(/,10,904,,21\.88,300,\r\n$/);
 });
 
 test.each([

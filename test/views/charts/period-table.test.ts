@@ -374,14 +374,16 @@ describe('below the trace level steps', () => {
   test.each(['decisions', 'counters'])('the table at %s is that of the reports, without pauses', async (level) => {
     const records = await recordsOf('replicas', { untilMs: 44_000, overrides: [`trace=${level}`], requests });
     const lossMs = records.findLast(({ kind }) => kind === 'faults')?.atMs ?? 0;
-    const reports = records.filter((each) => each.kind === 'counts').filter(({ atMs }) => atMs >= lossMs);
+    const later = records.filter((each) => each.kind === 'counts').filter(({ atMs }) => atMs >= lossMs);
+    // Each node's first report also covers time before the loss.
+    const reports = later.filter((each) => each !== later.find(({ node }) => node === each.node));
     const waits = reports
       .flatMap(({ latencies }) => latencies.flatMap(({ us, count }) => Array<number>(count).fill(us / 1_000)))
       .sort((a, b) => a - b);
     const series = seriesOf(records);
     expect(cellsOf(series, ['change', 'answers', 'median wait', 'longest pause', 'lost']).at(-1)).toEqual([
       'loss 20%',
-      String(waits.length),
+      `${waits.length}+`,
       formatDuration(waits[Math.ceil(waits.length / 2) - 1] ?? 0),
       'unknown',
       expect.stringMatching(/^(?:1[7-9]|2[0-3]) %$/),
@@ -397,7 +399,7 @@ describe('below the trace level steps', () => {
       { us: 90_000, count: 10 },
     ];
     const series = madeRun({ ...supervisor, kind: 'counts', node: nodeId(3), atMs: 250, ...totals, latencies });
-    expect(cellsOf(series, ['answers', 'answers/s', 'median wait'])[0]).toEqual(['12', '48', '90 ms']);
+    expect(cellsOf(series, ['answers', 'answers/s', 'median wait'])[0]).toEqual(['12', '12 in all', '90 ms']);
     expect(chartsAt(series).requests).toBeNull();
   });
 });
