@@ -34,6 +34,8 @@ const reportFileSchema = v.object({
   runKinds: v.exactOptional(v.pipe(textsSchema, v.minLength(1), v.readonly())),
   /** Only if that protocol assumes something, such as "no loss". */
   assumptions: v.exactOptional(v.pipe(textsSchema, v.readonly())),
+  /** What the runs with dead nodes test in that protocol. Reports up to 0.9.0 do not tell. */
+  deathTest: v.exactOptional(v.picklist(['progress', 'safety', 'untestable', 'none'])),
   slotWord: v.picklist(['decrees', 'slots']),
   /** First seed of the whole range. The range may be split among several machines. */
   first: countSchema,
@@ -52,6 +54,8 @@ const reportFileSchema = v.object({
   failed: countSchema,
   /** The failures with the lowest seed numbers, each with the lines to print. */
   failures: v.pipe(v.array(v.object({ seed: countSchema, code: countSchema, lines: textsSchema })), v.maxLength(100)),
+  /** What a dead node did to a protocol that need not survive it, in the lowest seed that tried. */
+  survival: v.exactOptional(v.object({ seed: countSchema, text: textSchema })),
 });
 
 export type SeedsReportFile = Readonly<v.InferOutput<typeof reportFileSchema>>;
@@ -66,8 +70,11 @@ export const failuresShownMax = 10;
  */
 export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): SeedsReportFile {
   const { sightings, ...counts } = addCounts(one, other);
+  const [survival] = [one, other].flatMap((each) => each.survival ?? []).sort((a, b) => a.seed - b.seed);
   return {
     ...one,
+    ...(other.deathTest && { deathTest: other.deathTest }),
+    ...(survival && { survival }),
     first: Math.min(one.first, other.first),
     last: Math.max(one.last, other.last),
     parts: mergeAdjacentRanges([...one.parts, ...other.parts]),
@@ -168,7 +175,7 @@ export function readEarlierReport(file: string, empty: SeedsReportFile): ReadRep
   if (!read.ok)
     return { ok: false, reason: `--report ${read.reason}. To start a new report, choose another file name` };
   const difference = continueProblem(read.report, empty);
-  if (difference === null) return read;
+  if (difference === null) return { ok: true, report: { ...empty, ...read.report } };
   const reason = `--report ${file}: this file already holds a report ${difference}`;
   return { ok: false, reason: `${reason}. This run cannot add to that report; choose another file name` };
 }

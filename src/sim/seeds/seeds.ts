@@ -1,5 +1,6 @@
 /** One seed of a search, for a preset or a user's protocol, and the sum of many. */
 import type { Verdict } from '../../checker/verdict/verdict.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { createCoverageCounter } from './coverage-goals.js';
 import {
@@ -23,6 +24,14 @@ export type SeedFailure = {
   readonly otherHash: string | null;
 };
 
+/** What the lasting death of one node did to the work of a user's protocol. */
+export type TriedDeath = {
+  readonly seed: number;
+  readonly death: { readonly node: NodeId; readonly atMs: number };
+  readonly ending: 'unknown' | 'unanswered' | 'goal-missed' | 'survived';
+  readonly answeredCount: number;
+};
+
 export type SeedsReport<Failure = SeedFailure> = {
   readonly seeds: number;
   readonly events: number;
@@ -42,6 +51,8 @@ export type SeedsReport<Failure = SeedFailure> = {
   readonly warnings?: { readonly [topic: string]: string };
   /** The user's faults that acted in none of the seeds. Absent if no run tells. */
   readonly idleFaults?: readonly IdleFault[] | undefined;
+  /** The worst death of the first seed that tried any, if the protocol need not survive it. */
+  readonly survival?: TriedDeath;
 };
 
 export const emptyReport: SeedsReport<never> = {
@@ -168,9 +179,11 @@ export function addReports<Failure extends Seeded>(
   for (const [topic, text] of Object.entries(other.warnings ?? {}))
     if (topic === 'determinism' || Object.keys(warnings).length < warningsMax) warnings[topic] ??= text;
   const idleFaults = idleInBoth(one.idleFaults, other.idleFaults);
+  const survival = one.survival ?? other.survival;
   const { sightings, ...counts } = addCounts(one, other);
   return {
     ...counts,
+    ...(survival && { survival }),
     failures:
       other.failures.length === 0 ? one.failures : [...one.failures, ...other.failures].sort((a, b) => a.seed - b.seed),
     sightings,
@@ -179,7 +192,7 @@ export function addReports<Failure extends Seeded>(
   };
 }
 
-type SeedCounts = Omit<SeedsReport, 'failures' | 'warnings' | 'idleFaults'>;
+type SeedCounts = Omit<SeedsReport, 'failures' | 'warnings' | 'idleFaults' | 'survival'>;
 
 export const addCounts = (one: SeedCounts, other: SeedCounts): SeedCounts => ({
   seeds: one.seeds + other.seeds,

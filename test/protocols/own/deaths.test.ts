@@ -7,7 +7,7 @@ import raft from '../../../examples/raft.mjs';
 import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
-import { survivalLines } from '../../../src/protocols/own/commands/death-words.js';
+import { survivalText } from '../../../src/protocols/own/commands/death-words.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { type DeathShare, deathShareOf, deathsOfSeed } from '../../../src/protocols/own/lab/deaths.js';
 import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
@@ -109,7 +109,11 @@ test('the library finds the stall, unless it is given faults of its own', () => 
   expect(simulate({ protocol, seeds: 1, faults: [] }).verdict.holds).toBe(true);
 });
 
-const linesOf = (protocol: object) => survivalLines(setupOf(protocol as UserProtocol, 1));
+function linesOf(protocol: object): readonly string[] {
+  const { survival, failures } = search(protocol);
+  expect(failures).toEqual([]);
+  return survival === undefined ? [] : [survivalText(protocol as UserProtocol, 'file.mjs', survival)];
+}
 
 test.each<[RegExp, object]>([
   [/^With n0 down for good, the goal was not reached\. If it must survive that, export nodesNeeded\.$/, roundedUp],
@@ -119,7 +123,6 @@ test.each<[RegExp, object]>([
   [/^With any one node down for good, 3 of 3 requests were answered\./, raft],
   [/3 of 3 requests were answered, but the goal was not reached/, { ...raft, goal: () => false }],
   [/was reached \(only the first 9 of 12 nodes were tried\)/, { ...savesAtStart, nodes: 12 }],
-  [/"invariants" was violated.* See it: .*kill: n0/, { ...paxos, invariants: { wrong: () => false } }],
   [/could not be judged.* See it: /, { ...paxos, goal: () => [] }],
 ])('a file without nodesNeeded is told %s', (line, protocol) => {
   expect(linesOf({ ...protocol, nodesNeeded: undefined })).toEqual([expect.stringMatching(line)]);
@@ -131,5 +134,48 @@ test.each([{ nodesNeeded: 3 }, { nodes: 1 }, { assumptions: { nodesDownMax: 0 } 
 );
 
 test('nodesNeeded without a goal or requests is not ignored in silence', () => {
-  expect(linesOf({ ...paxos, goal: undefined })).toEqual([expect.stringContaining('nodesNeeded was not tested')]);
+  const { untested } = simulate({ protocol: { ...paxos, goal: undefined } as object as Protocol, seeds: 1 });
+  expect(untested).toEqual([expect.stringContaining('nodesNeeded was not tested')]);
+});
+
+test('the library says when its faults have replaced the runs with dead nodes', () => {
+  const protocol = paxos as Protocol;
+  expect(simulate({ protocol, seeds: 1, faults: [] }).untested).toEqual([expect.stringContaining('nodesNeeded')]);
+  expect(simulate({ protocol, seeds: 1 }).untested).toBeUndefined();
+});
+
+/** Each node saves and decides `decisionOf` its id. The goal holds before the writes are complete. */
+const deciding = (decisionOf: (id: number) => unknown) => ({
+  ...savesAtStart,
+  create: (id: number) => ({
+    isDone: false,
+    start: () => [{ timer: 'decide', afterMs: 50 }],
+    timer() {
+      this.isDone = true;
+      return [{ save: 1 }, { decide: decisionOf(id) }];
+    },
+  }),
+  goal: (up: { isDone: boolean }[]) => up.every(({ isDone }) => isDone),
+});
+const disagreement = {
+  verdict: { violations: expect.arrayContaining([expect.objectContaining({ property: 'agreement' })]) },
+};
+
+test.each([2, undefined])('with nodesNeeded %s, decisions that wait for the disk fail the search', (nodesNeeded) => {
+  const { failures } = search({ ...deciding((id) => id), nodesNeeded });
+  expect(failures).toMatchObject([{ ...disagreement, deaths: [{ node: 0, atMs: 0 }] }]);
+});
+
+test('a slow disk does not hide a decision', () => {
+  const protocol = deciding((id) => id === 2) as object as Protocol;
+  expect(simulate({ protocol, faults: [{ at: '10ms', do: 'slow-disk n2 3s' }] })).toMatchObject(disagreement);
+});
+
+test.each([
+  ['the run that finds the moments for the kills', 1, { modes: [], repetition: 'none', deathShare: 'some' }],
+  ['the repetition of a run', 4, { modes: ['plain'], repetition: 'warns', deathShare: 'none' }],
+] as const)('a violation counts that only %s has', (_name, wrongDecision, how) => {
+  let decisions = 0;
+  const protocol = deciding(() => ++decisions === wrongDecision) as object as UserProtocol;
+  expect(runProtocolSeed(setupOf(protocol, 1), { ...how, given: noFaults }).failures).toMatchObject([disagreement]);
 });

@@ -52,6 +52,51 @@ test('merged shards say what one search says, also of the shared clock', async (
   expect((await sim('--merge 1.json 2.json')).stdout).toBe(stdout);
 });
 
+test('merged shards and a finished report keep that line', async () => {
+  write('kept.mjs', answersIf('id === 2'));
+  const search = 'kept.mjs --seeds 1..2 --cores 1';
+  const { stdout } = await sim(search);
+  for (const part of [1, 2]) await sim(`${search} --shard ${part}/2 --report kept${part}.json`);
+  expect((await sim('--merge kept2.json kept1.json --report kept.json')).stdout).toBe(stdout);
+  const { survival } = JSON.parse((await sim(`${search} --report kept.json --json`)).stdout);
+  expect(stdout).toContain(survival.text);
+});
+
+test('an ignored setting leaves the stall, which --json and the report describe', async () => {
+  write('stalls.mjs', `nodesNeeded: 2, ${answersIf('id === 2')}`);
+  const { code, stdout } = await sim('stalls.mjs --seeds 1..1 --set pace=full --json --report stalls.json');
+  expect([code, JSON.parse(stdout).failure.faults]).toEqual([3, ['at 0ms: kill n2']]);
+  expect(await sim('--merge stalls.json')).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining('the run stalls'),
+  });
+});
+
+test.each([
+  ['--set loss=1%', /^nodesNeeded was not tested: --set/],
+  ['--turns', /^nodesNeeded was not tested: --set/],
+  ['--shard 2/2', /^nodesNeeded was not tested in full: .* seed 1\./],
+])('a pass with %s says that it lacks runs with dead nodes', async (option, line) => {
+  write('lacks.mjs', `nodesNeeded: 2, ${answersIf('true')}`);
+  const search = `lacks.mjs --seeds 1..2 --cores 1 ${option}`;
+  const { state, untested } = JSON.parse((await sim(`${search} --json`)).stdout);
+  expect([state, untested]).toEqual(['holds', [expect.stringMatching(line)]]);
+  expect((await sim(search)).stdout).toContain(untested[0]);
+});
+
+test('so does a report of an earlier release, merged or continued', async () => {
+  write('old.mjs', `nodesNeeded: 2, ${answersIf('true')}`);
+  const search = 'old.mjs --seeds 1..2 --cores 1';
+  for (const part of [1, 2]) await sim(`${search} --shard ${part}/2 --report old${part}.json`);
+  const old = JSON.stringify(JSON.parse(read('old1.json')), (key, value) =>
+    key.startsWith('death') ? undefined : value,
+  );
+  writeFileSync(join(folder, 'old1.json'), old);
+  expect((await sim('--merge old1.json')).stdout).toContain('If the file exports nodesNeeded, that was not tested');
+  for (const line of ['--merge old1.json old2.json --json', `${search} --report old1.json`])
+    expect((await sim(line)).stdout).toContain('nodesNeeded was not tested in full: an earlier release');
+});
+
 test.each(['--seeds 1..2 --cores 1', '--seed 1 --shrink'])('with %s, only shared state is doubted', async (options) => {
   write('shares.mjs', 'create: () => ({ start: () => [{ decide: seen.push(1) }] })');
   write('splits.mjs', 'create: (id) => ({ start: () => [{ decide: id }] })');

@@ -3,13 +3,12 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { secondsOf } from '../../../sim/traffic-words.js';
 import { ownCommand } from '../../../system/own-command.js';
 import { formatList, formatQuantity, shellQuoted } from '../../../views/words/words.js';
-import { assumptionsOf } from '../core/assumptions.js';
+import type { TriedDeath } from '../../../sim/seeds/seeds.js';
 import { requestCountOf, requestListsOf } from '../core/client-requests.js';
 import { formatOf } from '../core/file-format.js';
 import { goalOf, nodesNeededOf, type UserProtocol } from '../core/user-protocol.js';
-import { type Death, hasGoalOrRequests, spareCountOf } from '../lab/deaths.js';
-import type { ProtocolSetup } from '../lab/run-protocol.js';
-import { type TriedDeath, triedNodesMax, worstDeathOf } from '../lab/worst-death.js';
+import type { Death } from '../lab/deaths.js';
+import { triedNodesMax } from '../lab/worst-death.js';
 
 export const deadNodesText = (nodes: readonly NodeId[]): string =>
   formatList(nodes.toSorted((a, b) => a - b).map((node) => `n${node}`));
@@ -28,21 +27,15 @@ export function owedWithoutText(protocol: UserProtocol, dead: readonly NodeId[])
   return `nodesNeeded is ${nodesNeededOf(protocol)}, so ${formatList(duties)} without ${deadNodesText(dead)}`;
 }
 
-/** The line that a passing search adds if it has left no node down. It does the runs that this takes. */
-export function survivalLines(setup: ProtocolSetup): readonly string[] {
-  const { protocol, name, seed } = setup;
-  if (!hasGoalOrRequests(protocol))
-    return spareCountOf(protocol) === 0 ? [] : ['nodesNeeded was not tested. To test it, export a goal or requests.'];
-  if (nodesNeededOf(protocol) !== null || protocol.nodes === 1 || assumptionsOf(protocol).nodesDownMax === 0) return [];
-  const worst = worstDeathOf(setup);
-  const { death, ending } = worst;
+/** The line that a passing search adds for a file without `nodesNeeded`. */
+export function survivalText(protocol: UserProtocol, name: string, worst: TriedDeath): string {
+  const { seed, death, ending } = worst;
   const part =
     protocol.nodes > triedNodesMax ? ` (only the first ${triedNodesMax} of ${protocol.nodes} nodes were tried)` : '';
   const mark = formatOf(protocol) === 1 ? ' and paxosTuiFormat = 2' : '';
-  const command =
-    ending === 'violated' || ending === 'unknown' ? ` See it: ${deathsCommandOf(name, seed, [death])}` : '';
+  const command = ending === 'unknown' ? ` See it: ${deathsCommandOf(name, seed, [death])}` : '';
   const seen = `With ${deadText(worst)}, ${endingText(protocol, worst)}${part}.`;
-  return [`${seen} If it must survive that, export nodesNeeded${mark}.${command}`];
+  return `${seen} If it must survive that, export nodesNeeded${mark}.${command}`;
 }
 
 function deadText({ death: { node, atMs }, ending }: TriedDeath): string {
@@ -50,12 +43,10 @@ function deadText({ death: { node, atMs }, ending }: TriedDeath): string {
   return `n${node} down for good${atMs === 0 ? '' : ` from ${secondsOf(atMs)} s`}`;
 }
 
-function endingText(protocol: UserProtocol, { ending, run, answeredCount }: TriedDeath): string {
+function endingText(protocol: UserProtocol, { ending, answeredCount }: TriedDeath): string {
   const count = requestCountOf(requestListsOf(protocol));
   const answered = `${answeredCount} of ${formatQuantity(count, 'request')} ${count === 1 ? 'was' : 'were'} answered`;
   switch (ending) {
-    case 'violated':
-      return `the property "${run.verdict.violations[0]?.property}" was violated`;
     case 'unknown':
       return 'the run could not be judged';
     case 'unanswered':

@@ -1,5 +1,8 @@
 /** What a sweep of a user's protocol counts, and its summary. The counts are the `sightings` of the sweep's report. */
-import { formatList, formatQuantity, formatThousands } from '../../../views/words/words.js';
+import { formatList, formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
+import { ownCommand } from '../../../system/own-command.js';
+import type { DeathTest } from '../lab/deaths.js';
+import { oneClockText, untestedLines } from '../lab/untested-words.js';
 import type { RunCounts } from '../lab/search.js';
 import { noModelText } from '../view/own-protocol-words.js';
 
@@ -15,7 +18,7 @@ export const runKindNames = {
 
 export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs: number } {
   const { swarm = 0, strokes = 0, undecided = 0, unchecked = 0, modelled = 0, unmodelled = 0 } = sightings;
-  const { turns = 0, deaths = 0, clocked = 0, replays = 0, skippedSteps = 0 } = sightings;
+  const { turns = 0, deaths = 0, deathRounds = 0, clocked = 0, replays = 0, skippedSteps = 0 } = sightings;
   const runs = swarm + strokes + turns + deaths + replays;
   return {
     runs,
@@ -25,6 +28,7 @@ export function runCountsOf({ sightings }: Counted): RunCounts & { readonly runs
     strokes,
     turns,
     deaths,
+    deathRounds,
     clocked,
     undecided,
     unchecked,
@@ -38,17 +42,50 @@ export function isNothingChecked(report: Counted): boolean {
   return runs > 0 && unchecked === runs;
 }
 
-type Summed = Counted & { readonly name: string; readonly seeds: number; readonly failed: number };
+type Summed = Counted & {
+  readonly name: string;
+  readonly seeds: number;
+  readonly failed: number;
+  readonly first: number;
+  readonly last: number;
+  readonly parts: readonly { readonly first: number }[];
+  readonly runKinds?: readonly string[];
+  readonly deathTest?: DeathTest;
+  readonly survival?: { readonly text: string };
+};
 
 export const protocolSummary = (report: Summed, seedsAsked: number): readonly string[] => [
   ...resultLines(report, seedsAsked),
-  ...clockLines(report),
+  ...passLines(report),
 ];
 
-export const clockLines = (report: Summed): readonly string[] =>
-  report.failed === 0 && runCountsOf(report).clocked > 0
-    ? ['The file reads host.now(), and all nodes shared one clock. Clocks that differ or drift were not tested.']
-    : [];
+/** What a search adds to its counts if no seed has failed. */
+export const passLines = (report: Summed): readonly string[] => [
+  ...untestedOf(report),
+  ...(report.failed === 0 && report.survival !== undefined ? [report.survival.text] : []),
+];
+
+/** The field of `--json` that lists what a pass leaves open. */
+export function untestedField(report: Summed): { readonly untested?: readonly string[] } {
+  const untested = untestedOf(report);
+  return untested.length === 0 ? {} : { untested };
+}
+
+function untestedOf(report: Summed): readonly string[] {
+  if (report.failed > 0 || report.seeds === 0) return [];
+  const { deaths, deathRounds, clocked } = runCountsOf(report);
+  const reason = deathRounds > 0 ? null : missingDeathsText(report);
+  return [...(clocked > 0 ? [oneClockText] : []), ...untestedLines(report.deathTest, reason, deaths > 0)];
+}
+
+function missingDeathsText({ name, first, last, parts, runKinds = [], deathTest }: Summed): string {
+  const advice = `To test it: ${ownCommand} ${shellQuoted(['sim', name, '--seeds', `${first}..${last}`])}`;
+  if (deathTest !== undefined && runKinds.length <= 1)
+    return `--set, --swarm, --strokes and --turns leave out the runs with nodes down for good. ${advice}`;
+  if (deathTest !== undefined && parts[0]?.first !== first)
+    return `the runs that leave each node down belong to seed ${first}. Merge the reports of all shards.`;
+  return `an earlier release began this report, and checked less with nodes down for good. ${advice}`;
+}
 
 function resultLines(report: Summed, seedsAsked: number): readonly string[] {
   const { name, seeds, failed } = report;

@@ -37,25 +37,46 @@ export function spareCountOf(protocol: UserProtocol): number {
   return Math.min(nodes - (nodesNeededOf(protocol) ?? nodes), assumptionsOf(protocol).nodesDownMax ?? nodes);
 }
 
+/**
+ * What runs with dead nodes test in a file: the progress that `nodesNeeded` claims, or without that export only safety.
+ * A claim without a goal or requests is 'untestable'.
+ */
+export type DeathTest = 'progress' | 'safety' | 'untestable' | 'none';
+
+export function deathTestOf(protocol: UserProtocol): DeathTest {
+  if (spareCountOf(protocol) > 0) return hasGoalOrRequests(protocol) ? 'progress' : 'untestable';
+  const needsAll =
+    nodesNeededOf(protocol) !== null || protocol.nodes === 1 || assumptionsOf(protocol).nodesDownMax === 0;
+  return needsAll || !hasGoalOrRequests(protocol) ? 'none' : 'safety';
+}
+
+/** Does a run that a search only learns from, and does not count. */
+export type Probe = (setup: ProtocolSetup, deaths: readonly Death[]) => ProtocolRun;
+
 export const faultsOfDeaths = (deaths: readonly Death[]): ProtocolFaults => ({
   rules: [],
   events: deaths.map(({ node, atMs }) => ({ atMs, action: { type: 'kill', node } })),
 });
 
 /** Yields the deaths of each run of a seed. */
-export function* deathsOfSeed(setup: ProtocolSetup, share: DeathShare): Generator<readonly Death[]> {
+export function* deathsOfSeed(
+  setup: ProtocolSetup,
+  share: DeathShare,
+  probe = runWithDeaths,
+): Generator<readonly Death[]> {
   const { protocol, seed } = setup;
   const count = spareCountOf(protocol);
-  if (share === 'none' || count === 0 || !hasGoalOrRequests(protocol)) return;
+  if (share === 'none' || deathTestOf(protocol) !== 'progress') return;
   const nodes = nodeListOf(protocol).map(nodeId);
   if (share === 'all') for (const group of groupsOf(nodes, count)) yield group.map((node) => ({ node, atMs: 0 }));
   const random = seededRandom(hashNumbers(seed, 0xdead));
-  const steps = workStepsOf(setup, []);
+  const steps = workStepsOf(protocol, probe(setup, []));
   const victims = busyFirst(nodes, steps, random);
   for (const node of share === 'all' ? victims : victims.slice(0, count === 1 ? 2 : 1)) {
     const first = { node, atMs: drawMomentMs(steps, random) ?? 1 };
     // The others die while the cluster gets over the first death, which may hit a second leader.
-    const later = count === 1 ? [] : workStepsOf(setup, [first]).filter(({ atMs }) => atMs >= first.atMs);
+    const later =
+      count === 1 ? [] : workStepsOf(protocol, probe(setup, [first])).filter(({ atMs }) => atMs >= first.atMs);
     const atMs = drawMomentMs(later, random) ?? first.atMs;
     const others = busyFirst(nodes, later, random).filter((other) => other !== node);
     yield [first, ...others.slice(0, count - 1).map((other) => ({ node: other, atMs }))];
@@ -75,15 +96,14 @@ function groupsOf(nodes: readonly NodeId[], count: number): readonly (readonly N
 type WorkStep = Death;
 
 /** Ends as soon as the work is done. */
-export const runWithDeaths = (setup: ProtocolSetup, deaths: readonly Death[]): ProtocolRun =>
+export const runWithDeaths: Probe = (setup, deaths) =>
   runProtocol({ ...setup, skipsStates: true, endsWithWork: true }, faultsOfDeaths(deaths));
 
 /** The steps after the start, up to the last answer or the goal. */
-export function workStepsOf(setup: ProtocolSetup, deaths: readonly Death[]): readonly WorkStep[] {
-  const { records, history } = runWithDeaths(setup, deaths);
+export function workStepsOf(protocol: UserProtocol, { records, history }: ProtocolRun): readonly WorkStep[] {
   const doneMs = records.findLast(isResult)?.atMs ?? 0;
   return history
-    .filter(({ kind, node, atMs }) => kind === 'step' && node < setup.protocol.nodes && atMs > 0 && atMs <= doneMs)
+    .filter(({ kind, node, atMs }) => kind === 'step' && node < protocol.nodes && atMs > 0 && atMs <= doneMs)
     .map(({ node, atMs }) => ({ node, atMs: Math.ceil(atMs) }));
 }
 

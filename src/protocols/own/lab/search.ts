@@ -2,7 +2,7 @@
 import type { ExpectationState, Verdict } from '../../../checker/verdict/verdict.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ProtocolRunMode } from '../../../sim/seeds/run-seed.js';
-import { type Repetition, type SeedRun, type SeedsReport, trySeed } from '../../../sim/seeds/seeds.js';
+import { type Repetition, type SeedRun, type SeedsReport, type TriedDeath, trySeed } from '../../../sim/seeds/seeds.js';
 import { assumptionsOf } from '../core/assumptions.js';
 import { isPrinted } from '../../../paxos/printed-lines.js';
 import { clientsOf } from '../core/client-requests.js';
@@ -10,10 +10,14 @@ import {
   type Death,
   type DeathShare,
   deathsOfSeed,
+  deathTestOf,
   faultsOfDeaths,
   hasGoalOrRequests,
+  type Probe,
+  runWithDeaths,
   spareCountOf,
 } from './deaths.js';
+import { worstDeathOf } from './worst-death.js';
 import { isStalled, stallOf } from './stall.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { UserProtocol } from '../core/user-protocol.js';
@@ -145,10 +149,30 @@ export type Trial = {
 /** One of the runs of a seed. With `deaths`, its mode is 'plain'. */
 type TrialPlan = { readonly mode: ProtocolRunMode; readonly deaths?: readonly Death[] };
 
-function* trialPlansOf(setup: ProtocolSetup, { replay, modes, deathShare }: ProtocolSeed): Generator<TrialPlan> {
+/** `seen` is an uncounted run of this plan that has violated safety. */
+type DueTrial = TrialPlan & { readonly seen?: ProtocolRun };
+
+const isUnsafe = ({ verdict }: ProtocolRun): boolean =>
+  verdict.violations.some(({ property }) => property !== 'progress');
+
+function* dueTrialsOf(
+  setup: ProtocolSetup,
+  { replay, modes, deathShare }: ProtocolSeed,
+  onWorstDeath: (worst: TriedDeath) => void,
+): Generator<DueTrial> {
   if (replay) yield { mode: 'plain' };
   for (const mode of modes) yield { mode };
-  for (const deaths of deathsOfSeed(setup, deathShare)) yield { mode: 'plain', deaths };
+  const unsafe: DueTrial[] = [];
+  const probe: Probe = (probed, deaths) => {
+    const seen = runWithDeaths(probed, deaths);
+    if (isUnsafe(seen)) unsafe.push({ mode: 'plain', deaths, seen });
+    return seen;
+  };
+  for (const deaths of deathsOfSeed(setup, deathShare, probe)) yield unsafe.shift() ?? { mode: 'plain', deaths };
+  if (deathShare !== 'all' || deathTestOf(setup.protocol) !== 'safety') return;
+  const worst = worstDeathOf(setup, probe);
+  if (unsafe.length === 0) onWorstDeath(worst);
+  yield* unsafe;
 }
 
 export function runTrial(setup: ProtocolSetup, { mode, deaths }: TrialPlan, { given, replay }: ProtocolSeed): Trial {
@@ -169,7 +193,7 @@ function runDeathTrial(setup: ProtocolSetup, deaths: readonly Death[]): Trial {
   return {
     run,
     counts: { deaths: 1 },
-    isFailed: isFailure(setup, 'plain', run),
+    isFailed: deathTestOf(setup.protocol) === 'progress' ? isFailure(setup, 'plain', run) : isUnsafe(run),
     shrink: (progress) => shrinkFailure(setup, 'plain', run, progress),
   };
 }
@@ -203,12 +227,14 @@ export type ProtocolFailure = TrialPlan & {
  * The `sightings` of a search: the runs of each kind, runs in which no node decided, runs that checked nothing, and
  * runs with answers that were checked against a model, or had none. With a recording, also its replay and the steps
  * that this skipped. `deaths` are runs in which nodes stay down, and `clocked` those in which they shared a clock.
+ * `deathRounds` are the seeds that left each node down in turn.
  */
 export type RunCounts = Record<
   | 'swarm'
   | 'strokes'
   | 'turns'
   | 'deaths'
+  | 'deathRounds'
   | 'clocked'
   | 'undecided'
   | 'unchecked'
@@ -221,7 +247,7 @@ export type RunCounts = Record<
 
 const leftWarning = "the faults that you have added leave the protocol's assumptions";
 
-/** One seed of a user's protocol. `onRun` sees each run, but not its repetition. */
+/** One seed of a user's protocol. `onRun` sees each run, but its repetition only if that alone violates safety. */
 export function runProtocolSeed(
   whole: ProtocolSetup,
   how: ProtocolSeed,
@@ -229,11 +255,16 @@ export function runProtocolSeed(
 ): SeedsReport<ProtocolFailure> {
   const { seed } = whole;
   const { given, repetition } = how;
-  const runIn = (plan: TrialPlan): SeedRun<ProtocolFailure> => {
+  const runIn = ({ seen, ...plan }: DueTrial): SeedRun<ProtocolFailure> => {
     const isRepeated = repetition === 'fails' || (repetition === 'warns' && plan.deaths === undefined);
     // Only `onRun` and the comparison of two runs read the states. A failure is run again before it is shown.
     const setup = { ...whole, skipsStates: onRun === undefined && !isRepeated };
-    const trial = runTrial(setup, plan, how);
+    let first = runTrial(setup, plan, how);
+    // With Math.random(), a violation is real although it does not come again.
+    if (seen !== undefined && !isUnsafe(first.run)) first = { ...first, run: seen, isFailed: true, shrink: null };
+    // A failure is reported as it is, and it may have taken long.
+    const second = isRepeated && !first.isFailed ? runTrial(setup, plan, how) : null;
+    const trial = second !== null && isUnsafe(second.run) ? second : first;
     const { run } = trial;
     const { verdict, outcome, events, warningTopics } = run;
     const warnings = verdict.leftAssumptions === undefined ? run.warnings : [leftWarning, ...run.warnings];
@@ -248,16 +279,21 @@ export function runProtocolSeed(
     const failure = trial.isFailed ? { seed, ...plan, verdict, outcome, difference: null } : null;
     onRun?.(trial);
     const repeat = (): ReturnType<SeedRun<ProtocolFailure>['repeat']> => {
-      // A failure is reported as it is, and it may have taken long.
-      const differing = isRepeated && failure === null ? firstDifference(run, runTrial(setup, plan, how).run) : null;
+      const differing = second && firstDifference(first.run, second.run);
       if (differing === null) return null;
       const text = differenceText(seed, differing, run);
-      return { text, failure: { seed, ...plan, verdict, outcome, difference: text } };
+      return { text, failure: failure ?? { seed, ...plan, verdict, outcome, difference: text } };
     };
     const idleFaults = idleFaultsOf(run, given);
     return { events, decrees: 0, sightings, verdict, warnings, warningTopics, idleFaults, failure, repeat };
   };
-  return trySeed(trialPlansOf(whole, how), runIn, repetition);
+  let survival: TriedDeath | undefined;
+  const trials = dueTrialsOf(whole, how, (worst) => {
+    survival = worst;
+  });
+  const report = trySeed(trials, runIn, repetition);
+  if (how.deathShare !== 'all' || report.failures.length > 0) return report;
+  return { ...report, sightings: { ...report.sightings, deathRounds: 1 }, ...(survival && { survival }) };
 }
 
 function differenceText(seed: number, record: TraceRecord, { configuration }: ProtocolRun): string {
