@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { createExpectation } from '../../src/checker/expectation.js';
 import { readPreset } from '../../src/library/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { IdleFaults, idleFaultWarnings } from '../../src/views/trace/idle-faults.js';
 import { createClusters, realWorker } from './clusters.js';
 import { processEvent } from './observer.js';
 import { userOf } from './pause-cases.js';
@@ -37,6 +38,14 @@ test('entries of one moment keep their order, and a request waits for its client
     at('0s', 'kill r0 c3', 'pause r1', 'hold', 'heal all', 'propose put B 1', 'propose get B'),
   );
   expect(await user.outcome()).toMatchObject({ state: 'held', text: expect.stringMatching(/^2 operations .* all 3 /) });
+});
+
+test('a client that restarts without its load gets a warning', async () => {
+  const user = await open(running, at('0s', 'load 1', 'heal all', 'restart c3', 'load off'));
+  await user.outcome();
+  const idle = new IdleFaults();
+  for (const record of user.records) idle.fold(record);
+  expect(idleFaultWarnings(idle.list())).toEqual([expect.stringContaining('c3 restarts without its load')]);
 });
 
 test('"load off" reaches a paused client', async () => {

@@ -96,7 +96,10 @@ class TextTrafficFormatter implements TrafficFormatter {
       const own = this.ownWords?.ofProcess(record) ?? null;
       if (own !== null) return own.map((text) => this.#line(record, this.#names.label(record.subject), text));
     }
-    return fresh.map(({ label, text }) => this.#line(record, label, text));
+    // This log lacks the clients' records. The plan's warnings follow the verdict instead.
+    return fresh
+      .filter(({ id }) => id !== this.#supervisor.planWarning?.id)
+      .map(({ label, text }) => this.#line(record, label, text));
   }
 
   #stepLines(record: StepRecord): readonly string[] {

@@ -1,11 +1,12 @@
 /** Who leads, and the word "leader" in a command. The prompt, presets and the library all ask here. */
+import type { NodeId } from '../../paxos/ballot.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Preset } from '../../schema/preset.js';
 import { type ClusterView, currentConfiguration, type NodeView } from '../../views/trace/node-view.js';
 import { arePartitioned } from '../rules.js';
 import { plannedVerbs } from './fault-command.js';
-import { splitFaultWords } from './fault-grammar.js';
+import { namedNodesIn, splitFaultWords } from './fault-grammar.js';
 
 /** A leader that is paused or cut off still believes that it leads, but the others are about to replace it. */
 export function workingLeaderOf({ leader, nodes, logView, faultSettings }: ClusterView): NodeView | null {
@@ -16,6 +17,11 @@ export function workingLeaderOf({ leader, nodes, logView, faultSettings }: Clust
   const reached = voters.members.filter(({ node }) => !arePartitioned(faultSettings?.groups ?? [], found.node, node));
   return reached.length >= voters.quorums.phase2 ? found : null;
 }
+
+export const possibleLeadersIn = (layout: ClusterLayout): readonly NodeId[] =>
+  namedNodesIn(layout)
+    .filter(({ roles }) => roles.includes('replica') || roles.includes('proposer'))
+    .map(({ node }) => node);
 
 export const noLeaderReason = 'no node leads at this moment';
 

@@ -12,7 +12,7 @@ import type { ReadProposal } from '../../views/protocol-view.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { actionCommandText, type CommandScene, parsePlannedActions, plannedVerbs } from './fault-command.js';
 import { namedNodesIn, parsedValue, type ParseResult } from './fault-grammar.js';
-import { namesLeader, problemOfLeader, withLeader } from './leader.js';
+import { namesLeader, possibleLeadersIn, problemOfLeader, withLeader } from './leader.js';
 import { loadCommandText, parseLoadRequests } from './load-command.js';
 import { isActiveFault, problemOfNodeFault } from './node-fault-kinds.js';
 
@@ -44,9 +44,7 @@ export function parseTimedCommand(timed: TimedCommand, cluster: PlannedCluster):
   if (!namesLeader(command, cluster.configuration)) return parseExactCommand(timed, cluster);
   const problem = problemOfLeader(command, cluster);
   if (problem !== null) return requestRejected(problem);
-  const tries = namedNodesIn(cluster.configuration)
-    .filter(({ roles }) => roles.includes('replica') || roles.includes('proposer'))
-    .map(({ node }) => parseWithLeader(timed, node, cluster));
+  const tries = possibleLeadersIn(cluster.configuration).map((node) => parseWithLeader(timed, node, cluster));
   if (tries.some(({ ok }) => ok)) return parsedValue([{ type: 'with-leader', command: command.trim(), client }]);
   return tries[0] ?? requestRejected('This cluster has no node that could lead.');
 }

@@ -1,4 +1,4 @@
-/** Finds the faults of a run that never acted. A run in which they passed has not shown what it seems to show. */
+/** Finds the faults of a run that never acted, and collects its plan's warnings. Such a run shows less than it seems to. */
 import { actionCommandText } from '../../faults/grammar/fault-command.js';
 import { linksAndTypesText, type NamedNodes, namedNodesIn } from '../../faults/grammar/fault-grammar.js';
 import {
@@ -19,6 +19,7 @@ import { getOrAdd } from '../../collections/update.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { PlannedAction, Preset, TimedEvent } from '../../schema/preset.js';
 import type { DeliveryFaultRecord, NoteRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { PlanWarnings } from '../plan/plan-warnings.js';
 import { ruleMessageTypeOf } from '../words/json-words.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { didYouMean } from '../words/nearest.js';
@@ -41,7 +42,9 @@ export type IdleFault = {
     | 'not triggered'
     | 'empty'
     | 'other links'
-    | 'skipped';
+    | 'skipped'
+    /** A `PlanWarning`: `fault` is its topic, and `hint` its text. */
+    | 'plan';
   /** A sent type of message that resembles one that the fault names, as "; did you mean ...?". Or other advice, or empty. */
   readonly hint: string;
 };
@@ -81,6 +84,9 @@ export class IdleFaults {
   /** The requests and open actions of which the log has not told so far, by their index in the preset. */
   readonly #untoldEvents = new Map<number, IdleFault>();
   readonly #skipped: IdleFault[] = [];
+  #planWarnings: PlanWarnings | null = null;
+  /** The first warning of each topic. */
+  readonly #warned = new Map<string, IdleFault>();
   #plannedRules: readonly FaultRule[] = [];
   #plannedGroups: readonly FaultSettings['groups'][] = [];
   #settings: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
@@ -96,6 +102,9 @@ export class IdleFaults {
 
   fold(record: TraceRecord): void {
     if (record.atMs > this.#lastAtMs) this.#lastAtMs = record.atMs;
+    const warning = this.#planWarnings?.fold(record) ?? null;
+    if (warning !== null && !this.#warned.has(warning.topic))
+      this.#warned.set(warning.topic, { fault: warning.topic, cause: 'plan', hint: warning.text });
     switch (record.kind) {
       case 'run':
         this.#watchPlan(record.preset);
@@ -133,6 +142,7 @@ export class IdleFaults {
       ...emptyRulesIn(rules, preset),
       ...missedEndsIn({ rules, groups, events: events.flatMap((event) => this.#meanings.get(event) ?? event) }, preset),
       ...this.#skipped,
+      ...this.#warned.values(),
       ...this.#untoldEvents.values(),
     ];
     if (this.#watches.length === 0) return known;
@@ -152,6 +162,7 @@ export class IdleFaults {
 
   #watchPlan(preset: Preset): void {
     this.#preset = preset;
+    this.#planWarnings = new PlanWarnings(preset);
     const { rules, groups, crashes, events } = this.options.plan ?? preset;
     for (const [index, { atMs, action }] of preset.events.entries()) {
       if (isPlainFault(action)) continue;
@@ -390,6 +401,7 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   'not triggered': 'the node never came to that step',
   'other links': 'no fault has exactly these links',
   skipped: '',
+  plan: '',
   empty: 'it sets no loss, burst, delay, duplicate, reorder or hold',
 };
 
@@ -400,6 +412,7 @@ export function idleFaultWarnings(faults: readonly IdleFault[]): readonly string
   const byReason = new Map<string, string[]>();
   for (const { fault, cause, hint } of faults) getOrAdd(byReason, causeTexts[cause] + hint, () => []).push(fault);
   return [...byReason].map(([reason, all]) => {
+    if (faults.some(({ cause, hint }) => cause === 'plan' && hint === reason)) return reason;
     const more = all.length > faultsNamedMax ? [`${all.length - faultsNamedMax} more`] : [];
     const named = formatList([...all.slice(0, faultsNamedMax), ...more]);
     if (faults.some(({ cause, hint }) => cause === 'skipped' && hint === reason))
@@ -408,11 +421,18 @@ export function idleFaultWarnings(faults: readonly IdleFault[]): readonly string
   });
 }
 
-/** Of several runs, a fault is idle if it is so in each. Undefined stands for runs that do not tell. */
-export const idleInBoth = (
+/**
+ * Of several runs, a fault is idle if it is so in each, but one run is enough for a warning about the plan. Undefined
+ * stands for runs that do not tell.
+ */
+export function idleInBoth(
   one: readonly IdleFault[] | undefined,
   other: readonly IdleFault[] | undefined,
-): readonly IdleFault[] | undefined =>
-  one === undefined || other === undefined
-    ? (one ?? other)
-    : one.filter(({ fault }) => other.some((each) => each.fault === fault));
+): readonly IdleFault[] | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const has = (faults: readonly IdleFault[], fault: string): boolean => faults.some((each) => each.fault === fault);
+  return [
+    ...one.filter(({ fault, cause }) => cause === 'plan' || has(other, fault)),
+    ...other.filter(({ fault, cause }) => cause === 'plan' && !has(one, fault)),
+  ];
+}
