@@ -20,3 +20,14 @@ faults:
   - { at: 3s, restart: 0 }
 loss: 2%
 expect: { outcome: answered, within: 30s }
+captions:
+  - when: chosen transfer Ann Bob 10
+    say: "The bank holds a billion, mostly in its vault. A transfer is one command, so it cannot happen by half."
+  - when: r0 crashes
+    say: "Two of three replicas have voted for each answered transfer. So none can be lost with r0."
+  - when: leads
+    say: "Clients repeat their unanswered transfers. Requests are numbered, so no money moves twice."
+  - when: r0 restarts
+    say: "r0 has missed some transfers. It will fetch them, and execute them in the same order as the others."
+  - when: gets-answer 1000000000
+    say: "The total is still a billion. Despite the crash, each transfer has happened as a whole or not at all."

@@ -12,3 +12,12 @@ faults:
   - { at: 1s, cut: r0 -> r1 }
   - { at: 1s, cut: r1 -> r0 }
 expect: { outcome: answered, within: 30s }
+captions:
+  - when: r0 leads
+    say: "Soon the link between r0 and r1 is cut. To r1, that will look just as if the leader had died."
+  - when: r1 sends pre-vote
+    say: "An election would unseat a working leader. So r1 first asks whether others miss it too: a pre-vote."
+  - when: r1 receives pre-vote-reply
+    say: "r2 still hears r0, so it says no. Without this check, r0 and r1 would unseat each other again and again."
+  - when: chosen
+    say: "r0 and r2 are two of three, so the work goes on without an election."

@@ -15,3 +15,12 @@ crashes:
   - { node: 4, point: before-persist, on: prepare }
   - { node: 1, point: before-send, on: prepare }
 expect: { outcome: decided, within: 15s }
+captions:
+  - when: p1 crashes
+    say: "Only acceptors hold votes, so nothing is lost with a proposer. Its clients will time out, and ask another one."
+  - when: crashes
+    say: "A proposer never waits for all five acceptors. Any three are a majority."
+  - when: crashes
+    say: "Three of five are left. That is just enough, but each of them must answer now."
+  - when: chosen
+    say: "Three votes of five settle it: any later majority includes one of these three, even if the dead return."

@@ -11,3 +11,10 @@ rules:
   # rival comes so late, that the first back-offs are too short by far, even on a machine that is busy.
   - { types: [accept], delay: 300ms }
 expect: { outcome: decided, within: 20s }
+captions:
+  - when: rejects
+    say: "This proposal travelled so slowly that its rival's higher ballot came first. An acceptor must keep that promise."
+  - when: prepares
+    say: "Only a still higher ballot can win now. But that will spoil the rival's proposal in turn: this is the duel."
+  - when: chosen
+    say: "Losers wait a random time, and longer after each defeat. At last, one wait has left the rival enough time."

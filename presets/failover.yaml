@@ -25,3 +25,14 @@ faults:
 pace: fast
 headless: fast
 expect: { outcome: answered, within: 30s }
+captions:
+  - when: crashes
+    say: "Only the leader proposes, so the client must wait. The others notice the silence, and hold an election."
+  - when: leads
+    say: "Three of five have voted for each answered letter. The new leader has asked three, so it cannot miss one."
+  - when: crashes
+    say: "The second leader is dead too. Three of five are still a majority, but none of them may fail now."
+  - when: leads
+    say: "The client repeats an unanswered letter. Its requests are numbered, so no letter is appended twice."
+  - when: gets-answer abcdefghijkl
+    say: "Each letter is there once, and in order. For the client, two dead leaders were only two delays."

@@ -12,3 +12,10 @@ clients:
   - lanes: [[members add 3]]
     after: 1s
 expect: { outcome: answered, within: 20s }
+captions:
+  - when: r3 executes
+    say: "r3 copies the log, but has no vote. If it just began to vote, the replicas would disagree on what a majority is."
+  - when: submits members add 3
+    say: "The change of members is a command in the log. So all replicas make it at the same place in the log."
+  - when: r3 accepts
+    say: "Empty commands (no-ops) have filled the log up to the change. From here on, a majority is three of four."

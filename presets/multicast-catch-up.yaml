@@ -12,3 +12,10 @@ faults:
   - { at: 2s, start: l2 }
   - { at: 3s, start: c2 }
 expect: { outcome: learned, within: 15s }
+captions:
+  - when: l1 learns
+    say: "Only acceptors vote, so nobody waits for the learner l2. It has not started yet, and misses these values."
+  - when: l2 learns
+    say: "l2 has asked for what it missed. A chosen value never changes, so it gets the same values in the same order."
+  - when: c2 submits
+    say: "l2 has caught up. New values go to the whole group of learners, so both will print them alike."

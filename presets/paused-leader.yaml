@@ -15,3 +15,12 @@ faults:
   - { at: 1s, pause: 0 }
   - { at: 3500ms, resume: 0 }
 expect: { outcome: answered, within: 30s }
+captions:
+  - when: r0 pauses
+    say: "r0 is frozen, not dead. The others cannot tell the difference, so they will replace it."
+  - when: leads
+    say: "Two of three are a majority, so the writes go on without r0. Its copy of the data gets out of date."
+  - when: r0 resumes
+    say: "r0 still believes that it leads. But it may answer a read only after a majority has confirmed that."
+  - when: r0 preempted
+    say: "The others have promised a higher ballot, so they will never confirm r0. No client gets its old data."

@@ -12,3 +12,10 @@ crashes:
   # Its first proposal went to all five.
   - { node: 0, point: before-send, on: accept, nth: 6 }
 expect: { outcome: answered, within: 20s }
+captions:
+  - when: r0 crashes
+    say: "r0's first proposal has already left. Three votes will choose it for good, even if no leader counts them."
+  - when: adopts slot 0
+    say: "Any majority includes one of those voters. So the new leader hears of the message, and must propose it again."
+  - when: executes slot 0
+    say: "The dead leader's message keeps its place in the log, because the votes have outlived the leader."

@@ -22,3 +22,12 @@ faults:
   - { at: 1s, cut: r4 -> r1 }
   - { at: 1s, cut: r4 -> r3 }
 expect: { outcome: answered, within: 30s }
+captions:
+  - when: r0 leads
+    say: "A leader needs three of the five replicas. Soon all links between replicas are cut, except those of r2."
+  - when: receives pre-vote-reply
+    say: "Those who miss the leader ask the others before an election. But only r2 can still reach a majority."
+  - when: r2 sends pre-vote
+    say: "r0 reaches only r2, and two of five decide nothing. r0 had to step down, or r2 would follow it for ever."
+  - when: r2 leads
+    say: "Followers need no links to each other. One replica that reaches a majority is enough."
