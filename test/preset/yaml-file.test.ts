@@ -280,8 +280,8 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
 
   test('an empty file, a list, binary data, and a file that is too large', async () => {
     const top =
-      'title, teaches, lesson, nodes, clients, transport, storage, pace, headless, seed, loss, rules, partition, ' +
-      'crashes, faults, quirks, expect';
+      'title, teaches, captions, lesson, nodes, clients, transport, storage, pace, headless, seed, loss, rules, ' +
+      'partition, crashes, faults, quirks, expect';
     expect(await load('')).toEqual({ ok: false, reason: 'mine.yaml: is empty' });
     expect(await load('# later\n')).toEqual({ ok: false, reason: 'mine.yaml: is empty' });
     expect(await load('- 1')).toEqual({
