@@ -107,6 +107,17 @@ describe('the word on a card', () => {
     expect(pendingWordOf(run.state, run.facts, first)).toBeNull();
   });
 
+  test.each([
+    ['X', 'lost'],
+    ['x', 'left'],
+  ] as const)('goes after %s when a node that was started by hand stops reporting', (key, how) => {
+    const run = lateRun().press(key);
+    run.script.process(nodeId(1), { type: 'not-reporting', how });
+    expect(pendingWordOf(run.state, run.facts, first)).not.toBeNull();
+    run.script.process(first, { type: 'not-reporting', how });
+    expect(pendingWordOf(run.state, run.facts, first)).toBeNull();
+  });
+
   test('goes if the record never comes, or the run ends', () => {
     const { state, facts } = lateRun().press('X');
     const wordAt = (nowMs: number) => pendingWordOf(reduce(state, { type: 'tick', nowMs }, facts).state, facts, first);

@@ -177,6 +177,8 @@ function isRecordOf({ request, node }: PendingRequest, record: TraceRecord): boo
   switch (record.kind) {
     case 'process':
       if (record.subject !== node) return false;
+      // Nobody sees the exit of a node that was started by hand.
+      if (record.event.type === 'not-reporting') return request.type === 'kill' || request.type === 'stop';
       if (isProcessRequest(request)) return record.event.type === processChanges[request.type].event;
       return isNodeFaultEvent(record.event) && faultOfEvent(record.event).type === request.type;
     case 'faults': {
