@@ -18,6 +18,8 @@ export const mergeBounds = {
 
 /** Listeners may be slow, so sockets and planned faults get their turn after this time. */
 const sliceMs = 8;
+/** A slice can end only between two batches, and one long record may hold hundreds of operations to check. */
+const batchCharacters = 32 * 1024;
 
 type MergeOptions = {
   readonly backpressure: Backpressure;
@@ -115,6 +117,13 @@ export class RecordMerge {
   /** Passes on what has its turn. */
   advance(): void {
     if (this.#isAdvancing) return;
+    // A slice that is planned is not brought forward, or each caller would add one to this turn of the event loop.
+    const isSlicePlanned = this.#awaitsRoom && !this.options.backpressure.isFull;
+    if (!isSlicePlanned) this.#passSlice();
+    if (this.newestAtMs !== null) this.onWaiting();
+  }
+
+  #passSlice(): void {
     this.#isAdvancing = true;
     try {
       const untilMs = performance.now() + sliceMs;
@@ -126,7 +135,6 @@ export class RecordMerge {
     } finally {
       this.#isAdvancing = false;
     }
-    if (this.newestAtMs !== null) this.onWaiting();
   }
 
   /** Makes one call, or passes on one batch. Returns whether it could. */
@@ -134,7 +142,8 @@ export class RecordMerge {
     const { backpressure, bounds, passOn } = this.options;
     const records: NodeRecord[] = [];
     const lines: string[] = [];
-    while (records.length < bounds.batchRecords) {
+    let characters = 0;
+    while (records.length < bounds.batchRecords && characters < batchCharacters) {
       const source = this.#earliest();
       const entry = source?.entries[0];
       if (source === null || entry === undefined || (entry.record === null && records.length > 0)) break;
@@ -150,6 +159,7 @@ export class RecordMerge {
       }
       records.push(entry.record);
       lines.push(entry.line);
+      characters += entry.line.length;
     }
     if (records.length > 0) passOn(records, lines);
     return records.length > 0;
