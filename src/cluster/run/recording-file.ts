@@ -22,21 +22,32 @@ import { recordedPartText } from '../../views/words/missed-records.js';
 import { formatThousands } from '../../views/words/words.js';
 import { RunningTime } from '../../views/trace/running-time.js';
 
-export type RecordingLimits = { readonly bytes: number; readonly records: number };
+export type RecordingLimits = {
+  readonly bytes?: number;
+  readonly records?: number;
+  /** False if the nodes write no files, so that the recording may take nearly all the free space. */
+  readonly leavesRoomForNodes?: boolean;
+};
 
 /**
  * Without limits, a cluster left running could fill the disk, or produce a recording too large to open. The end record
  * of a recording that has reached them comes on top.
  */
-const defaultLimits: RecordingLimits = { bytes: 2 ** 30, records: traceRecordsMax - 1 };
+const defaultLimits: Required<RecordingLimits> = {
+  bytes: 2 ** 30,
+  records: traceRecordsMax - 1,
+  leavesRoomForNodes: true,
+};
 export const chunkBytes = 256 * 1024;
 
 /** A short recording leaves only this multiple of its size free, or nothing would be recorded on a small file system. */
 const reserveRatio = 7;
 const bytesPerRoomCheck = 64 * 1024;
-const noRoomText =
-  'the nodes need the space that is left in the temporary folder ' +
-  `(set ${temporaryFolderVariable} to a folder with more space)`;
+/** Every run has a few small files beside its recording. */
+const smallFilesBytes = 4 * bytesPerRoomCheck;
+const moreRoomHint = `(set ${temporaryFolderVariable} to a folder with more space)`;
+const reservedText = `the nodes need the space that is left in the temporary folder ${moreRoomHint}`;
+const fullText = `the temporary folder is full ${moreRoomHint}`;
 
 const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30} GiB` : `${bytes} bytes`);
 
@@ -44,6 +55,7 @@ export class RecordingFile {
   writtenBytes = 0;
   /** Set once the run has outlived the file. */
   part: RecordedPart | null = null;
+  readonly #limits: Required<RecordingLimits>;
   #file: number | null;
   #writtenRecords = 0;
   #nextRoomCheckBytes = bytesPerRoomCheck;
@@ -55,9 +67,10 @@ export class RecordingFile {
 
   constructor(
     readonly path: string,
-    private readonly limits = defaultLimits,
+    limits: RecordingLimits = {},
     private readonly freeBytes = freeBytesAt,
   ) {
+    this.#limits = { ...defaultLimits, ...limits };
     // This file may later become the saved recording, so give it the usual permissions (0o666 minus the umask). During
     // the run, the private folder protects the file.
     this.#file = openSync(path, 'wx', 0o666);
@@ -109,16 +122,16 @@ export class RecordingFile {
   /** Returns why the lines were not written, or null. */
   #write(file: number, lines: readonly string[]): string | null {
     const bytes = Buffer.from(`${lines.join('\n')}\n`);
-    if (this.writtenBytes + bytes.length > this.limits.bytes)
-      return `it has reached its limit of ${sizeText(this.limits.bytes)}`;
-    if (this.#writtenRecords + lines.length > this.limits.records)
-      return `it has reached its limit of ${formatThousands(this.limits.records + 1)} records`;
-    if (!this.#hasRoomFor(bytes.length)) return this.#fail(noRoomText);
+    if (this.writtenBytes + bytes.length > this.#limits.bytes)
+      return `it has reached its limit of ${sizeText(this.#limits.bytes)}`;
+    if (this.#writtenRecords + lines.length > this.#limits.records)
+      return `it has reached its limit of ${formatThousands(this.#limits.records + 1)} records`;
+    if (!this.#hasRoomFor(bytes.length)) return this.#fail(this.#limits.leavesRoomForNodes ? reservedText : fullText);
     try {
       for (let from = 0; from < bytes.length; ) from += writeSync(file, bytes, from);
     } catch (error) {
       ftruncateSync(file, this.writtenBytes); // Remove the incomplete last record.
-      return this.#fail((error as NodeJS.ErrnoException).code === 'ENOSPC' ? noRoomText : writeErrorReason(error));
+      return this.#fail((error as NodeJS.ErrnoException).code === 'ENOSPC' ? fullText : writeErrorReason(error));
     }
     this.writtenBytes += bytes.length;
     this.#writtenRecords += lines.length;
@@ -129,7 +142,8 @@ export class RecordingFile {
     const totalBytes = this.writtenBytes + addedBytes;
     if (totalBytes < this.#nextRoomCheckBytes) return true;
     this.#nextRoomCheckBytes = totalBytes + bytesPerRoomCheck;
-    return this.freeBytes(this.path) - addedBytes >= Math.min(reservedBytes, reserveRatio * totalBytes);
+    const reserveMaxBytes = this.#limits.leavesRoomForNodes ? reservedBytes : smallFilesBytes;
+    return this.freeBytes(this.path) - addedBytes >= Math.min(reserveMaxBytes, reserveRatio * totalBytes);
   }
 
   #fail(reason: string): string {

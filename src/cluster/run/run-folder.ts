@@ -134,6 +134,10 @@ export function logFolderOf(runFolder: RunFolder, { configuration, logFolder }: 
   return logFolder === undefined ? join(runFolder.path, 'logs') : resolve(logFolder);
 }
 
+/** Whether the nodes have disks or chat logs. */
+export const nodesWriteFiles = ({ storage, configuration }: Preset): boolean =>
+  storage === 'disk' || configuration.log?.app === 'chat';
+
 export function writeControlFile(runFolder: RunFolder, control: ControlFile): void {
   const text = `${JSON.stringify(control)}\n`;
   inTemporaryFolder(() => writeFileSync(runFolder.controlFilePath, text, { mode: 0o600, flag: 'wx' }));
