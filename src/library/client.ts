@@ -221,13 +221,20 @@ type AnswerListener = {
 /** A request that was handed to a client node. `requestId` is null for requests that our program did not send. */
 type Request = { readonly client: NodeId; readonly operation: string; readonly requestId: string | null };
 
-const answerEffects: readonly Effect['type'][] = ['invoke', 'respond', 'decide'];
-
-/** Whether `PendingRequests.observe` needs the record. */
-export const concernsRequests = (record: TraceRecord): boolean =>
-  record.kind === 'step'
-    ? record.input.type === 'propose' || record.effects.some(({ type }) => answerEffects.includes(type))
-    : record.kind === 'refused' || record.kind === 'process';
+/**
+ * Returns a test of whether `PendingRequests.observe` needs a record; call it for each record in order. The operations
+ * of a client that was never handed a request, such as a preset's load, are not needed.
+ */
+export function createRequestFilter(): (record: TraceRecord) => boolean {
+  const usedClients = new Set<NodeId>();
+  return (record) => {
+    if (record.kind !== 'step') return record.kind === 'refused' || record.kind === 'process';
+    const { node, input, effects } = record;
+    if (input.type === 'propose') usedClients.add(node);
+    if (input.type === 'propose' || effects.some(({ type }) => type === 'decide')) return true;
+    return usedClients.has(node) && effects.some(({ type }) => type === 'invoke' || type === 'respond');
+  };
+}
 
 class AnswerFinder {
   /** Requests that the cluster's client nodes have queued but not yet started, oldest first. */

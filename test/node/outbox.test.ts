@@ -41,9 +41,21 @@ test('the first records after an idle period are sent together within a few mill
 
 test('many batches out of turn hold up no later record', () => {
   const { frames, outbox } = start();
-  for (let count = 0; count < 100; count++) outbox.flush();
-  outbox.add(recordOf(0));
+  for (let count = 0; count < 100; count++) {
+    outbox.add(recordOf(count));
+    outbox.flush();
+  }
+  outbox.add(recordOf(100));
   vi.advanceTimersByTime(50);
+  expect(frames.at(-1)).toEqual([100]);
+});
+
+test('a worker that has only answered roll calls is still idle', () => {
+  const { frames, outbox } = start();
+  for (let count = 0; count < 100; count++) outbox.sendAfterRecords('{"records":[]}');
+  frames.length = 0;
+  outbox.add(recordOf(0));
+  vi.advanceTimersByTime(5);
   expect(frames).toEqual([[0]]);
 });
 

@@ -19,6 +19,8 @@ type CalledWorker = {
 const intervalMs = { min: 40, perWorker: 2 };
 /** Of a longer time between two rounds, the rest does not count against a worker: we were busy, and read no answer. */
 const roundMaxMs = 150;
+/** Workers send a batch every 50 ms, so a record that arrives later than this has waited behind others. */
+const backlogMinMs = 100;
 
 export class RollCall {
   readonly workers = new Set<CalledWorker>();
@@ -47,6 +49,13 @@ export class RollCall {
     const nowMs = this.nowMs();
     this.#planRound();
     await Promise.all([...this.workers].map((worker) => worker.whenAnswered(nowMs)));
+  }
+
+  /** Calls at once the workers for which a record of this time waits. Behind a backlog, that would gain nothing. */
+  hurry(atMs: number): void {
+    const nowMs = this.nowMs();
+    if (nowMs - atMs > backlogMinMs) return;
+    for (const worker of this.workers) if (worker.watermarkMs < atMs) worker.call(nowMs);
   }
 
   #planRound(): void {

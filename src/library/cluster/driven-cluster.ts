@@ -1,4 +1,7 @@
-/** A live cluster whose functions return once they have taken effect, and which judges its own trace. */
+/**
+ * A live cluster whose functions return once they have taken effect, and which judges its own trace. Under load, the
+ * trace can be seconds behind, so only the functions that read a node's state from it wait for it.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createJudge } from '../../checker/judge.js';
@@ -41,7 +44,11 @@ export class DrivenCluster implements ClusterCalls {
   /** Each of these is called when the view has changed. */
   readonly #waiting = new Set<() => void>();
   readonly #idle = new IdleFaults({ watchesTyped: true });
+  /** Resolves when the view shows the effect of every call that has returned. */
+  #callsShown: Promise<void> = Promise.resolve();
   #stopped: Promise<StoppedCluster> | null = null;
+  /** What happens from this time on belongs to the shutdown, and is no effect of a fault. */
+  #stoppedAtMs = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly preset: Preset,
@@ -51,7 +58,7 @@ export class DrivenCluster implements ClusterCalls {
     session.subscribe((records) => {
       for (const record of records) {
         this.#judge.fold(record);
-        this.#idle.fold(record);
+        if (record.atMs < this.#stoppedAtMs) this.#idle.fold(record);
         this.#view.fold(record);
       }
       for (const look of this.#waiting) look();
@@ -118,18 +125,18 @@ export class DrivenCluster implements ClusterCalls {
   }
 
   /** Prefers a client without work of its own, so that the request does not queue behind those of the preset. */
-  propose(value: string, requestId: string, proposer: NodeId | null): Promise<void> {
+  async propose(value: string, requestId: string, proposer: NodeId | null): Promise<void> {
     const { trace = 'steps', clients } = this.preset;
     if (trace !== 'steps')
       throw new PaxosError(
         `the preset records only some events ("trace: ${trace}"); start it with set: { trace: 'steps' }`,
         false,
       );
-    const idle = clients.find(
-      ({ node, value: planned, values, workload }) =>
-        planned === null && (values ?? workload) === undefined && this.#view.nodes.get(node)?.processState === 'up',
-    );
-    return this.#request({ type: 'propose', value, proposer, client: idle?.node ?? null, requestId });
+    const idle = clients.filter((plan) => plan.value === null && (plan.values ?? plan.workload) === undefined);
+    const request = { type: 'propose', value, proposer, requestId } as const;
+    // The session refuses a client that does not run. The view may not know that yet.
+    for (const { node } of idle) if ((await this.session.request({ ...request, client: node })).ok) return;
+    await this.#request({ ...request, client: null });
   }
 
   nextDecree(): Promise<void> {
@@ -142,8 +149,9 @@ export class DrivenCluster implements ClusterCalls {
   }
 
   async #stop(): Promise<StoppedCluster> {
-    const idleFaults = idleFaultWarnings(this.#idle.list());
+    this.#stoppedAtMs = this.session.nowMs();
     await this.session.close();
+    const idleFaults = idleFaultWarnings(this.#idle.list());
     const problem = this.session.recordingProblem();
     if (problem !== null) throw new PaxosError(problem, false);
     const { seed, configuration } = this.preset;
@@ -165,12 +173,16 @@ export class DrivenCluster implements ClusterCalls {
   async #request(request: SessionRequest): Promise<void> {
     const answer = await this.session.request(request);
     if (!answer.ok) throw new PaxosError(answer.reason, false);
-    // The next call, such as `leader`, must see the change. A proposal has an answer of its own to wait for.
-    if (request.type !== 'propose') await this.session.whenComplete();
+    // A proposal returns to the test only when its answer is in the trace.
+    if (request.type !== 'propose') this.#callsShown = this.session.whenComplete();
   }
 
-  /** Resolves with the first result of `find` that is neither null nor false. `what` names it in an error. */
-  #until<Found>(what: string, timeoutMs: number, find: () => Found | null | false): Promise<Found> {
+  /**
+   * Waits until the view shows the earlier calls, and then for a result of `find` that is neither null nor false.
+   * `what` names it in an error.
+   */
+  async #until<Found>(what: string, timeoutMs: number, find: () => Found | null | false): Promise<Found> {
+    await this.#callsShown;
     return new Promise((resolve, reject) => {
       const settle = (found: Found | null | false, failure: string): void => {
         clearTimeout(timer);

@@ -1,6 +1,6 @@
 /** The process that owns a test's cluster. It answers the test's calls, and ends the cluster when the test is gone. */
 import { errorMessageOf } from '../../paxos/user-error.js';
-import { concernsRequests } from '../client.js';
+import { createRequestFilter } from '../client.js';
 import { PaxosError } from '../paxos-error.js';
 import type { Call, ClusterPlan, OwnerMessage, StartedCluster } from './calls.js';
 import { type DrivenCluster, startDrivenCluster } from './driven-cluster.js';
@@ -33,6 +33,7 @@ async function carryOut(name: Call['name'], input: Call['input']): Promise<unkno
 }
 
 async function start(plan: ClusterPlan): Promise<StartedCluster> {
+  const concernsRequests = createRequestFilter();
   starting = startDrivenCluster(plan, (all) => tellRecords(all.filter(concernsRequests)));
   return (await starting).ready();
 }

@@ -94,3 +94,13 @@ test.each(['answers', 'hangs', 'answers on a new link'])(
     expect(runtimeSettings.runningClock.isPaused).toBe(false);
   },
 );
+
+test.each([
+  [0, 1],
+  [500, 0],
+])('for an awaited record that is %i ms old, a silent worker gets %i calls at once', (ageMs, calls) => {
+  const { rollCall, send } = start();
+  vi.advanceTimersByTime(1_000);
+  rollCall.hurry(Date.now() - ageMs);
+  expect(send).toHaveBeenCalledTimes(calls);
+});
