@@ -50,7 +50,8 @@ export class Sender extends EventEmitter implements Owner {
     if (signal === 'SIGCONT') this.state = 'running';
     else if (signal !== 'SIGSTOP') this.#exit(signal);
     else {
-      this.hasHung ||= this.state === 'running' && this.connection.workerEnd.bufferedAmount > 0;
+      const isOutboxOverdue = (this.written.at(-1)?.sequence ?? -1) + 1 < this.dueCount;
+      this.hasHung ||= this.state === 'running' && (this.connection.workerEnd.bufferedAmount > 0 || isOutboxOverdue);
       this.state = 'stopped';
     }
   }
