@@ -9,6 +9,10 @@ export const startScaledClock = (pace: PaceName): ScaledClock => ({ pace, sinceM
 export const scaledMsAt = ({ pace, sinceMs, scaledSinceMs }: ScaledClock, atMs: number): number =>
   scaledSinceMs + (atMs - sinceMs) / paces[pace].timeScale;
 
+/** The inverse of `scaledMsAt`. */
+export const traceMsAt = ({ pace, sinceMs, scaledSinceMs }: ScaledClock, scaledMs: number): number =>
+  sinceMs + (scaledMs - scaledSinceMs) * paces[pace].timeScale;
+
 export const withPace = (clock: ScaledClock, pace: PaceName, atMs: number): ScaledClock => ({
   pace,
   sinceMs: atMs,

@@ -2,10 +2,12 @@
  * Pauses a child process. The child is asked to block its only thread in a read from a pipe, until the parent writes a
  * line. So it stops between two steps, and reads that line before anything else when it goes on. Datagrams wait in the
  * kernel meanwhile, and timers become overdue. SIGSTOP follows, for a child that does not listen. Windows has none.
+ *
+ * The child says on the same pipe that it blocks, since on its link that may wait behind a backlog of records.
  */
 import type { ChildProcess } from 'node:child_process';
-import { readSync } from 'node:fs';
-import type { Writable } from 'node:stream';
+import { readSync, writeSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
 import { isWindows } from './platform.js';
 
 export type ProcessPause = {
@@ -18,10 +20,20 @@ export type ProcessPause = {
 /** The child needs a pipe at this place of its `stdio`. */
 const pipeDescriptor = 3;
 
-export function createProcessPause(child: Pick<ChildProcess, 'kill' | 'stdio'>): ProcessPause {
-  const pipe = child.stdio[pipeDescriptor] as Writable;
+/** `onBlocked` is called when the child blocks for the present pause. */
+export function createProcessPause(
+  child: Pick<ChildProcess, 'kill' | 'stdio'>,
+  onBlocked = (): void => {},
+): ProcessPause {
+  const pipe = child.stdio[pipeDescriptor] as Duplex;
   pipe.on('error', () => {}); // The child has exited, and its parent learns that in other ways.
   let resumeCount = 0;
+  let openLine = '';
+  pipe.on('data', (bytes: Buffer) => {
+    const lines = (openLine + bytes.toString()).split('\n');
+    openLine = lines.pop() ?? '';
+    if (lines.includes(String(resumeCount + 1))) onBlocked();
+  });
   return {
     nth: () => resumeCount + 1,
     enforce() {
@@ -43,6 +55,11 @@ let resumesRead = 0;
  * the request to block, and a request may be lost.
  */
 export function blockUntilResumed(nth: number): string | null {
+  try {
+    writeSync(pipeDescriptor, `${nth}\n`);
+  } catch {
+    // The parent has exited, which the read shows too.
+  }
   const byte = Buffer.alloc(1);
   let line = '';
   while (resumesRead < nth && readByte(byte)) {

@@ -1,8 +1,5 @@
 /** A cluster of real processes waits for a screen that is behind. */
-import { expect, onTestFinished, test } from 'vitest';
-import { loadRun } from '../../src/cli/basics/load-run.js';
-import { installationAt } from '../../src/cli/on-computer.js';
-import { startCluster } from '../../src/cluster/live-session.js';
+import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { changesRunningClock, type TraceRecord } from '../../src/schema/trace.js';
 import { pendingRecordsMax, RecordFeed } from '../../src/timeline/feed.js';
@@ -11,26 +8,9 @@ import { defaultLoad } from '../../src/faults/grammar/load-command.js';
 import { RunningTime } from '../../src/views/trace/running-time.js';
 import { hasEffect } from '../../src/views/trace/step.js';
 import { until } from '../waiting.js';
-import { guardPath } from './bundle.js';
-import { realWorker } from './clusters.js';
-import { observe, processEvent } from './observer.js';
-import { userOf } from './pause-cases.js';
+import { open } from './live-user.js';
+import { processEvent } from './observer.js';
 import { batchRecordsMax } from '../../src/node/control-link.js';
-
-const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
-
-async function open(name: string, ...overrides: readonly string[]) {
-  const loaded = await loadRun(name, { overrides: ['pace=full', ...overrides], isNamed: true }, installation);
-  const { preset, userProtocol } = loaded.ok ? loaded : expect.fail(loaded.reason);
-  const options = { workerPath: realWorker, guardPath, programVersion: 'test', pace: preset.pace, userProtocol };
-  const started = await startCluster(preset, { ...options, skipsSilence: true });
-  const session = started.ok ? started.cluster : expect.fail(started.reason);
-  onTestFinished(() => session.close());
-  const { records, untilSome } = observe(session);
-  await session.ready;
-  const hold = (during: () => Promise<void>) => session.holdUntil?.(during) ?? expect.fail('it cannot hold');
-  return { ...userOf({ session, records, until: untilSome }), session, hold };
-}
 
 const has = (type: 'respond' | 'adopted' | 'decide') => (record: TraceRecord) =>
   record.kind === 'step' && hasEffect(record, type);

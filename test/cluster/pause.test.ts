@@ -6,6 +6,7 @@ import { Supervisor } from '../../src/cluster/workers/supervisor.js';
 import { paces } from '../../src/faults/pace.js';
 import { WorkerPause } from '../../src/node/process/pause.js';
 import { createScheduler } from '../../src/node/process/scheduler.js';
+import { UserClock } from '../../src/node/process/user-clock.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { HubToWorker } from '../../src/schema/control.js';
 import { presetNamed } from './pause-cases.js';
@@ -51,6 +52,27 @@ test('after a hold, the clock goes on from the latest time that a node has read'
   for (const readMs of [7, 3]) runtimeSettings.noteClockRead(readMs);
   runtimeSettings.changeRunningClock('resumed', { isHold: true });
   expect(runtimeSettings.runningMs()).toBe(7);
+});
+
+test('the clock also goes on from what a node has read that died before it heard of the hold', async () => {
+  const { runtimeSettings } = await createCluster();
+  runtimeSettings.setPace('slow');
+  runtimeSettings.changeRunningClock('paused', { isHold: true });
+  runtimeSettings.noteClockReadsIn([{ kind: 'step', effects: [{ type: 'read', clockMs: 7 }] } as never]);
+  runtimeSettings.changeRunningClock('resumed', { isHold: true });
+  expect(runtimeSettings.runningMs()).toBe(7 * paces.slow.timeScale);
+});
+
+test('a step reads the time of its beginning, which a late pause does not set before its delivery', async () => {
+  const { clock, scheduler } = await createCluster();
+  const userClock = new UserClock(scheduler);
+  userClock.beginStep();
+  clock.nowMs = () => 50;
+  expect(userClock.stepMs()).toBe(0);
+  userClock.noteDelivery();
+  scheduler.setRunningClock({ isPaused: true, sinceMs: 20, runningMs: 20 }, false);
+  userClock.beginStep();
+  expect(userClock.stepMs()).toBe(50);
 });
 
 test('a worker keeps the newest clock, whatever older ones have waited for it', async () => {

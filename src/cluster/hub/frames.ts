@@ -38,7 +38,7 @@ const helloFrameSchema = v.object({
 
 const workerReportSchema = v.variant('type', [
   v.object({ type: v.literal('present'), atMs: v.number(), readMs: v.number() }),
-  v.object({ type: v.literal('blocked'), nth: nonNegativeInteger }),
+  v.object({ type: v.literal('blocked'), nth: nonNegativeInteger, readMs: v.number() }),
   v.object({
     type: v.literal('settled'),
     id: nonNegativeInteger,

@@ -1,5 +1,5 @@
 /** The cluster-wide settings that can change during a run. A worker that starts later receives the current values. */
-import { type ScaledClock, startScaledClock, withPace } from '../../faults/scaled-clock.js';
+import { type ScaledClock, startScaledClock, traceMsAt, withPace } from '../../faults/scaled-clock.js';
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { PlanValueInput } from '../../paxos/effect.js';
 import { planValueInput, type SoleValue } from '../../paxos/sole-value.js';
@@ -8,7 +8,7 @@ import type { FaultSettings, RuleMessageType } from '../../faults/settings.js';
 import { firstDecree, type Preset } from '../../schema/preset.js';
 import type { Journal } from '../run/journal.js';
 import { neverPausedClock, type RunningClock, runningMsAt } from '../../faults/running-clock.js';
-import type { PauseRecord } from '../../schema/trace.js';
+import type { NodeRecord, PauseRecord } from '../../schema/trace.js';
 
 type ClockChange = Pick<RunningClock, 'isHold'> & {
   /** Set if the cluster pauses at a message. */
@@ -69,6 +69,14 @@ export class RuntimeSettings {
    */
   noteClockRead(runningMs: number): void {
     this.#readUntilMs = Math.max(this.#readUntilMs, runningMs);
+  }
+
+  /** A worker that dies before it hears of a hold or a pause leaves only its records to show what it has read. */
+  noteClockReadsIn(records: readonly NodeRecord[]): void {
+    if (!this.runningClock.isPaused) return;
+    for (const effect of records.flatMap((record) => (record.kind === 'step' ? record.effects : [])))
+      if (effect.type === 'read' && effect.clockMs !== null)
+        this.noteClockRead(traceMsAt(this.scaledClock, effect.clockMs));
   }
 
   changeRunningClock(change: PauseRecord['change'], { toMs, cause, beforeRecord, ...hold }: ClockChange = {}): void {

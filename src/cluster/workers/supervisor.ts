@@ -194,8 +194,11 @@ export class Supervisor {
   resume(worker: WorkerProcess): void {
     const { scaledClock, runningClock } = this.options.runtimeSettings;
     worker.enforcePause();
+    // A user's code may still be in its step. Its pause then takes no time.
+    const atMs = this.options.journal.nowMs();
+    worker.finishPause(atMs);
     // The record comes first, so that it is older than the worker's next step.
-    this.recordProcessEvent(worker, { type: 'resumed' });
+    this.recordProcessEvent(worker, { type: 'resumed' }, atMs);
     worker.resume([
       { type: 'scaled-clock', clock: scaledClock },
       { type: 'running-clock', clock: runningClock, isStep: false },
@@ -217,9 +220,9 @@ export class Supervisor {
     return [...this.workerSlots.values()].flatMap(({ worker }) => worker ?? []);
   }
 
-  recordProcessEvent(process: Pick<WorkerSlot, 'node' | 'incarnation'>, event: ProcessEvent): void {
+  recordProcessEvent(process: Pick<WorkerSlot, 'node' | 'incarnation'>, event: ProcessEvent, atMs?: number): void {
     const { node: subject, incarnation: subjectIncarnation } = process;
-    this.options.journal.add({ kind: 'process', subject, subjectIncarnation, event });
+    this.options.journal.add({ kind: 'process', subject, subjectIncarnation, event }, atMs);
   }
 
   #workersNotReady(): readonly WorkerProcess[] {
@@ -266,7 +269,10 @@ export class Supervisor {
           missesRecordsOf: options.node,
         }),
       onWarning: (sentence) => this.#warnings.add(label, sentence),
-      onArrival: (records) => journal.announce(records),
+      onArrival: (records) => {
+        if (protocolFile !== undefined) this.options.runtimeSettings.noteClockReadsIn(records);
+        journal.announce(records);
+      },
       onClockRead: (runningMs) => this.options.runtimeSettings.noteClockRead(runningMs),
       onPauseReport: (report) => this.options.onPauseReport(options.node, report),
     });

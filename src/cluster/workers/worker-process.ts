@@ -11,6 +11,7 @@ import {
   type HubToWorker,
   type PauseReport,
   type PeerAddress,
+  runsUserCode,
   type WorkerOptions,
   type WorkerReport,
   workerWarningMark,
@@ -45,6 +46,11 @@ const stopGraceMs = 1_000;
 const gracePeriodsMax = 10;
 /** How long a worker has to send its records and block, before it is paused by force. */
 const pauseGraceMs = 100;
+/** How long a pause waits for a step of a user's code, which cannot be paused by force. */
+const stepGraceMs = 1_000;
+const endlessStepAdvice = 'Unless the step is slow or this computer is busy, look for an endless loop in your code';
+const latePauseText = `not paused yet, since its step has not returned within ${stepGraceMs / 1_000} s. ${endlessStepAdvice}`;
+const unfinishedStepText = `killed in a step that had not returned, so that step was not checked. ${endlessStepAdvice}`;
 /**
  * The kernel normally closes the connection of a worker that has exited. If the connection stays open, we close it
  * after this long without a frame.
@@ -73,7 +79,11 @@ export class WorkerProcess {
   #hasBegun = false;
   #hasExited = false;
   /** Set from the request to pause until the process stands still. */
-  #finishPause: (() => void) | null = null;
+  #onPaused: ((atMs?: number) => void) | null = null;
+  /** Set while that request waits for its answer. */
+  #endPauseWait: (() => void) | null = null;
+  /** Whether the process was asked to stop, and has then been silent for a whole period of grace. */
+  #isOverdue = false;
 
   /**
    * Starts the process, registers it with `guard` (which kills orphans), and only then sends the worker's options.
@@ -88,14 +98,14 @@ export class WorkerProcess {
     this.node = options.node;
     this.incarnation = options.incarnation;
     this.plannedCrashes = options.crashes;
-    this.#runsUserCode = (options.protocolFile ?? options.appFile) !== undefined;
+    this.#runsUserCode = runsUserCode(options);
     const subprocess = startWorker(workerPath);
     if (subprocess?.pid === undefined) {
       throw new Error(`could not run ${process.execPath} to start node ${options.node}`);
     }
     const { pid, stdin } = subprocess;
     this.#subprocess = subprocess;
-    this.#pause = createProcessPause(subprocess);
+    this.#pause = createProcessPause(subprocess, () => this.#handleBlocked());
     this.records = new WorkerRecords(surroundings, (frame) => this.send(frame));
     this.pid = pid;
     guard.addProcess(pid);
@@ -110,7 +120,7 @@ export class WorkerProcess {
   }
 
   get isPausing(): boolean {
-    return this.#finishPause !== null;
+    return this.#endPauseWait !== null;
   }
 
   /**
@@ -133,6 +143,8 @@ export class WorkerProcess {
     void link.closedNormally.then(() => {
       this.#isLinked = false;
     });
+    // The request may be lost with the previous link.
+    if (this.#onPaused !== null) this.send({ type: 'block', nth: this.#pause.nth() });
     return true;
   }
 
@@ -148,16 +160,31 @@ export class WorkerProcess {
     if (!this.isPaused) this.records.expect();
   }
 
-  /** Lets the worker send its records, and calls `onPaused` when it stands still. */
-  pause(onPaused: () => void): void {
+  /**
+   * Lets the worker send its records, and calls `onPaused` when it stands still. Resolves then, or with a warning if a
+   * step of a user's code does not return. The pause then begins whenever it does.
+   */
+  pause(onPaused: (atMs?: number) => void): Promise<void> {
     this.isPaused = true;
+    this.#onPaused = onPaused;
     this.send({ type: 'block', nth: this.#pause.nth() });
-    const timer = setTimeout(() => this.enforcePause(), pauseGraceMs);
-    this.#finishPause = () => {
-      this.#finishPause = null;
-      clearTimeout(timer);
-      onPaused();
-    };
+    return new Promise((resolve) => {
+      const endWait = (): void => {
+        this.#endPauseWait = null;
+        clearTimeout(timer);
+        resolve();
+      };
+      const warn = (): void => {
+        if (this.#endPauseWait !== endWait) return;
+        endWait();
+        this.surroundings.onWarning(latePauseText);
+      };
+      // If we were busy ourselves, the worker's answer is read before the immediate.
+      const timer = this.#runsUserCode
+        ? setTimeout(() => setImmediate(warn), stepGraceMs)
+        : setTimeout(() => this.enforcePause(), pauseGraceMs);
+      this.#endPauseWait = endWait;
+    });
   }
 
   /**
@@ -165,9 +192,17 @@ export class WorkerProcess {
    * watchdog would count the pause, and it would go on with an old clock.
    */
   enforcePause(): void {
-    if (!this.isPaused) return;
-    if (!this.#runsUserCode || this.#blockedNth === this.#pause.nth()) this.#pause.enforce();
-    this.#finishPause?.();
+    if (!this.isPaused || (this.#runsUserCode && this.#blockedNth !== this.#pause.nth())) return;
+    this.#pause.enforce();
+    this.finishPause();
+  }
+
+  /** Lets a pause that has not begun yet count from `atMs`, or from now. A process that is ending has none. */
+  finishPause(atMs?: number): void {
+    const onPaused = this.#onPaused;
+    this.#onPaused = null;
+    this.#endPauseWait?.();
+    if (this.requestedEnd === null && !this.#hasExited) onPaused?.(atMs);
   }
 
   /** The worker gets `clocks` before anything else. If it has not blocked, it finds them on its link. */
@@ -195,6 +230,7 @@ export class WorkerProcess {
     let periods = 0;
     const timer = setTimeout(() => {
       const frames = this.#link?.receivedFrameCount();
+      this.#isOverdue ||= frames === framesBefore && this.#isLinked && this.requestedEnd === 'stop';
       if (frames === framesBefore || ++periods === gracePeriodsMax) end();
       else timer.refresh();
       framesBefore = frames;
@@ -213,10 +249,19 @@ export class WorkerProcess {
       this.records.handleAnswer(report.atMs);
     } else if (report.type !== 'blocked') this.surroundings.onPauseReport(report);
     else if (report.nth === this.#pause.nth()) {
-      this.#blockedNth = report.nth;
+      this.surroundings.onClockRead(report.readMs);
+      this.#handleBlocked();
       this.records.excuse();
-      this.enforcePause();
     }
+  }
+
+  /** The pipe and the link both tell this, in any order. */
+  #handleBlocked(): void {
+    if (this.#blockedNth === this.#pause.nth()) return;
+    this.#blockedNth = this.#pause.nth();
+    // Its last records come before that of the pause, even if it was left behind in a long step.
+    this.records.expect();
+    this.enforcePause();
   }
 
   async #waitForExit(onProcessGone: () => void, onWarning: (sentence: string) => void): Promise<WorkerExit> {
@@ -228,8 +273,9 @@ export class WorkerProcess {
       this.#subprocess.once('close', (code, signal) => resolve({ code, signal }));
     });
     this.#hasExited = true;
-    this.#finishPause?.();
+    this.finishPause();
     void this.records.close();
+    if (this.#runsUserCode && this.#isOverdue && end.code === null) onWarning(unfinishedStepText);
     if (this.#link !== null) await drainLink(this.#link);
     return { ...end, stderrTail: stderrTail() };
   }

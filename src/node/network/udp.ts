@@ -265,7 +265,7 @@ export function createDatagramReceiver(options: {
   readonly peers: () => ReadonlyMap<NodeId, PeerAddress>;
   readonly faultSettings: () => FaultSettings;
   readonly scheduler: Scheduler;
-  readonly runner: NodeRunner<NodeObservation>;
+  readonly runner: Pick<NodeRunner<NodeObservation>, 'handleInput' | 'observe'>;
   /** Null unless the worker watches for a type of message. Otherwise it is called before each message is handled. */
   readonly watcher: () => ((type: RuleMessageType) => void) | null;
   /** Whether a delayed message holds up the later ones of its sender. */

@@ -13,8 +13,8 @@ export class WorkerPause {
   #isAhead = false;
   /** A worker that is resumed gets the current clock before the older ones that waited for it. */
   #newestClock = neverPausedClock;
-  #pendingWrites = 0;
-  #afterWrites: (() => void) | null = null;
+  #pendingWork = 0;
+  #afterWork: (() => void) | null = null;
 
   constructor(
     private readonly scheduler: Scheduler,
@@ -37,15 +37,16 @@ export class WorkerPause {
     }
   }
 
-  beginWrite(): void {
-    this.#pendingWrites++;
+  /** The worker has not settled while a disk write is under way, or a step waits for its turn. */
+  beginWork(): void {
+    this.#pendingWork++;
   }
 
-  /** Call it after the steps that waited for the write have sent their messages. */
-  endWrite(): void {
-    if (--this.#pendingWrites > 0) return;
-    const call = this.#afterWrites;
-    this.#afterWrites = null;
+  /** Call it after the steps that waited have sent their messages. */
+  endWork(): void {
+    if (--this.#pendingWork > 0) return;
+    const call = this.#afterWork;
+    this.#afterWork = null;
     call?.();
   }
 
@@ -60,8 +61,8 @@ export class WorkerPause {
   #settle(id: number): void {
     const { scheduler, hasSent } = this;
     // The disk of a running node may never rest.
-    if (this.#pendingWrites > 0 && scheduler.isPaused) {
-      this.#afterWrites = () => this.#settle(id);
+    if (this.#pendingWork > 0 && scheduler.isPaused) {
+      this.#afterWork = () => this.#settle(id);
       return;
     }
     this.hasSent = false;

@@ -10,6 +10,9 @@ export class UserClock {
   readAtMs = 0;
   #scaledClock = startScaledClock('full');
   #scaledMs = 0;
+  /** The running times at which the latest message was delivered, and at which the latest step began. */
+  #deliveryAtMs = 0;
+  #stepAtMs = 0;
 
   constructor(private readonly scheduler: Scheduler) {}
 
@@ -18,9 +21,23 @@ export class UserClock {
     if (clock.sinceMs >= this.#scaledClock.sinceMs) this.#scaledClock = clock;
   }
 
+  noteDelivery(): void {
+    this.#deliveryAtMs = this.scheduler.runningMs();
+  }
+
+  beginStep(): void {
+    // A pause that is heard late sets the running time back, but the messages that were delivered before are stepped.
+    this.#stepAtMs = Math.max(this.scheduler.runningMs(), this.scheduler.isPaused ? this.#deliveryAtMs : 0);
+  }
+
+  /** The time at which the present step began. A long step may have missed a whole hold since. */
+  stepMs(): number {
+    return this.nowMs(this.#stepAtMs);
+  }
+
   /** Whole milliseconds since the start of the run. They follow slow motion and pauses. */
-  nowMs(): number {
-    this.readAtMs = Math.max(this.readAtMs, this.scheduler.runningMs());
+  nowMs(runningMs = this.scheduler.runningMs()): number {
+    this.readAtMs = Math.max(this.readAtMs, runningMs);
     this.#scaledMs = Math.max(this.#scaledMs, Math.floor(scaledMsAt(this.#scaledClock, this.readAtMs)));
     return this.#scaledMs;
   }

@@ -99,7 +99,7 @@ export class Sender extends EventEmitter implements Owner {
     if (frame.type !== 'block') return;
     if (this.#link?.flush() === false) setTimeout(() => this.#handleFrame(frame), 5);
     else {
-      this.#link?.tell({ type: 'blocked', nth: frame.nth });
+      this.#link?.tell({ type: 'blocked', nth: frame.nth, readMs: 0 });
       if (this.#resumeCount < frame.nth) this.state = 'stopped';
     }
   }

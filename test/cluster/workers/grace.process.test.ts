@@ -11,15 +11,16 @@ import { WorkerProcess } from '../../../src/cluster/workers/worker-process.js';
 
 const ignore = (): void => {};
 
-function startIdleWorker(changes = {}) {
+function startIdleWorker(changes = {}, onWarning = ignore) {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
   const file = path.join(folder, 'idle.mjs');
   writeFileSync(file, 'setTimeout(() => {}, 60_000);');
-  const options = { node: 0, incarnation: 1, crashes: [], ...changes } as never;
+  const options = { node: 0, incarnation: 1, crashes: [], configuration: { clients: [] }, ...changes } as never;
   const merge = new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn: ignore });
   const guard = { addProcess: ignore, removeProcess: ignore };
   const worker = new WorkerProcess(file, options, {
     guard,
+    onWarning,
     rollCall: new RollCall(merge, () => 0),
     dueCount: () => 0,
   } as never);
@@ -57,11 +58,12 @@ test.each([
 });
 
 test.each([
-  ['our own code gets SIGSTOP', {}, [['SIGSTOP']]],
-  ["a user's code may finish its step", { protocolFile: {} }, []],
-])('if a worker has not blocked in time, %s', async (_name, changes, signals) => {
+  ['our own code gets SIGSTOP', {}, ['SIGSTOP', 'paused']],
+  ["a user's code is not called paused, and the request ends with a warning", { protocolFile: {} }, ['warning']],
+])('if a worker has not blocked in time, %s', async (_name, changes, expected) => {
   const kill = vi.spyOn(ChildProcess.prototype, 'kill');
   onTestFinished(() => kill.mockRestore());
-  await new Promise<void>((resolve) => startIdleWorker(changes).pause(resolve));
-  expect(kill.mock.calls).toEqual(signals);
+  const events: string[] = [];
+  await startIdleWorker(changes, () => events.push('warning')).pause(() => events.push('paused'));
+  expect([...kill.mock.calls.flat(), ...events]).toEqual(expected);
 });

@@ -1,0 +1,33 @@
+/** Each law has a trace that breaks it, beside the nearest one that does not. */
+import { expect, test } from 'vitest';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { brokenLaws } from './laws.js';
+
+const timer = { type: 'lane-due', lane: 0 };
+const read = (clockMs: number) => ({ type: 'read', clockMs, randoms: [] });
+const first = {
+  kind: 'step',
+  node: 0,
+  incarnation: 1,
+  sequence: 0,
+  atMs: 50,
+  input: { type: 'boot' },
+  effects: [read(50), { type: 'set-timer', timer, minMs: 100, maxMs: 100 }],
+  cause: null,
+};
+const cause = { from: 0, incarnation: 1, step: 0, part: 0 };
+const receipt = (ms: number) => ({ ...first, node: 1, input: { type: 'message' }, effects: [read(ms)], cause });
+const timeout = (ms: number) => ({ ...first, sequence: 1, input: { type: 'timer', timer }, effects: [read(ms)] });
+const event = (type: string) => ({ kind: 'process', subject: 0, subjectIncarnation: 1, event: { type } });
+
+test.each([
+  ['no step in a pause', [event('paused'), first, event('resumed')], [event('paused'), event('resumed'), first]],
+  ['no step after the exit', [event('exited'), first], [event('exited'), { ...first, incarnation: 2 }]],
+  ['no receipt before the send', [receipt(50), first], [first, receipt(50)]],
+  ['no receipt before the send', [first, { ...receipt(50), atMs: 49.9 }], [receipt(50)]],
+  ['no message from the future', [first, receipt(48)], [first, receipt(49)]],
+  ['no early timer', [first, timeout(148)], [first, timeout(149)]],
+])('%s', (law, rejected, accepted) => {
+  expect(brokenLaws(rejected as TraceRecord[])).toMatchObject([{ law }]);
+  expect(brokenLaws(accepted as TraceRecord[])).toEqual([]);
+});
