@@ -155,7 +155,8 @@ async function openStuck() {
       start: () => (id === 1 ? [{ timer: 't', afterMs: 1 }] : []),
       timer() {
         writeFileSync(${JSON.stringify(entered)}, '');
-        while (!existsSync(${JSON.stringify(released)})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+        while (!existsSync(${JSON.stringify(released)}))
+          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
       },
     });`,
   );

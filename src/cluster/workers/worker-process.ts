@@ -49,8 +49,8 @@ const pauseGraceMs = 100;
 /** How long a pause waits for a step of a user's code, which cannot be paused by force. */
 const stepGraceMs = 1_000;
 const endlessStepAdvice = 'Unless the step is slow or this computer is busy, look for an endless loop in your code';
-const latePauseText = `not paused yet, since its step has not returned within ${stepGraceMs / 1_000} s. ${endlessStepAdvice}`;
-const unfinishedStepText = `killed in a step that had not returned, so that step was not checked. ${endlessStepAdvice}`;
+const latePauseText = `not paused yet, since its step has not returned within ${stepGraceMs / 1_000} s`;
+const unfinishedStepText = 'killed in a step that had not returned, so that step was not checked';
 /**
  * The kernel normally closes the connection of a worker that has exited. If the connection stays open, we close it
  * after this long without a frame.
@@ -177,7 +177,7 @@ export class WorkerProcess {
       const warn = (): void => {
         if (this.#endPauseWait !== endWait) return;
         endWait();
-        this.surroundings.onWarning(latePauseText);
+        this.surroundings.onWarning(`${latePauseText}. ${endlessStepAdvice}`);
       };
       // If we were busy ourselves, the worker's answer is read before the immediate.
       const timer = this.#runsUserCode
@@ -275,7 +275,8 @@ export class WorkerProcess {
     this.#hasExited = true;
     this.finishPause();
     void this.records.close();
-    if (this.#runsUserCode && this.#isOverdue && end.code === null) onWarning(unfinishedStepText);
+    if (this.#runsUserCode && this.#isOverdue && end.code === null)
+      onWarning(`${unfinishedStepText}. ${endlessStepAdvice}`);
     if (this.#link !== null) await drainLink(this.#link);
     return { ...end, stderrTail: stderrTail() };
   }
