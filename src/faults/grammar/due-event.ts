@@ -45,6 +45,23 @@ export function unsafeRestartReason(view: ClusterView, node: NodeId, wipe: boole
 
 const commandLengthMax = 200;
 
+function plannedCommandText(action: TimedAction, { configuration }: Preset): string {
+  const { command, client } = timedCommandOf(action, configuration);
+  return truncateText(command, commandLengthMax) + (client === null ? '' : `, by ${labelOf(configuration, client)}`);
+}
+
+/**
+ * The log's line for a note about a planned entry; null for other notes. The note's own text is part of the trace's
+ * hash. It has the plan's time, which would be a second clock beside the log's.
+ */
+export function planNoteText({ plannedEvent, leader, skipped }: PlanNote, preset: Preset): string | null {
+  const event = plannedEvent === undefined ? undefined : preset.events[plannedEvent];
+  if (event === undefined) return null;
+  if (skipped !== undefined) return `the planned "${skipped.command}" was skipped: ${skipped.reason}`;
+  const named = leader === undefined ? '' : ` (the leader is ${labelOf(preset.configuration, leader)})`;
+  return `as planned in the preset: ${plannedCommandText(event.action, preset)}${named}`;
+}
+
 export class DueEntry {
   #named: Pick<PlanNote, 'leader'> = {};
 
@@ -74,7 +91,7 @@ export class DueEntry {
   }
 
   noteSkipped(action: TimedAction, reason: string): void {
-    const command = this.#textOf(action);
+    const command = plannedCommandText(action, this.cluster.preset);
     const plan = `at ${this.event.atMs} ms: ${command}`;
     const text = isPlainFault(this.event.action)
       ? `a planned fault (${plan}) could not be carried out: ${reason}`
@@ -84,18 +101,13 @@ export class DueEntry {
 
   #announce(more: string): void {
     const { atMs, action } = this.event;
-    this.#note({ level: 'info', text: `at ${atMs} ms, as planned in the preset: ${this.#textOf(action)}${more}` });
+    const command = plannedCommandText(action, this.cluster.preset);
+    this.#note({ level: 'info', text: `at ${atMs} ms, as planned in the preset: ${command}${more}` });
   }
 
   #note(note: Omit<PlanNote, 'kind'>): void {
     const plannedEvent = this.cluster.preset.events.indexOf(this.event);
     this.cluster.note({ kind: 'note', ...note, plannedEvent, ...this.#named });
-  }
-
-  #textOf(action: TimedAction): string {
-    const { configuration } = this.cluster.preset;
-    const { command, client } = timedCommandOf(action, configuration);
-    return truncateText(command, commandLengthMax) + (client === null ? '' : `, by ${labelOf(configuration, client)}`);
   }
 
   /** In the order of the key H (tui/keys/heal-all.ts). A node that starts later still waits. */
