@@ -35,8 +35,14 @@ export function shortObstacleText(obstacle: Obstacle): string {
   return obstacle.kind === 'decision-lost' ? allLostText : obstacleText(obstacle);
 }
 
+/** Whether all acceptors of a broadcast run, and are still too few. No wait helps then. */
+export const lacksAcceptors = (obstacle: Obstacle | null): boolean =>
+  obstacle?.kind === 'too-few-broadcast-acceptors' && obstacle.unavailable.length === 0;
+
 /** Says why no quorum can form. Returns null for other obstacles, and if a silent node may still be running. */
 export function quorumLossText(obstacle: Obstacle): string | null {
+  if ('able' in obstacle && lacksAcceptors(obstacle))
+    return `only ${obstacle.able} of ${obstacle.total} acceptors started, ${obstacle.needed} needed`;
   if ('able' in obstacle && obstacle.unavailable.length > 0 && !isSomeSilent(obstacle.unavailable))
     return unavailableText(obstacle.unavailable);
   return 'reach' in obstacle ? `${becauseOf(obstacle.barrier)}, ${unreachedText(obstacle)}` : null;

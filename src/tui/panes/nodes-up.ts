@@ -17,6 +17,8 @@ const namedOthersMax = 2;
 export function nodesUp(cluster: ClusterView): NodesUp {
   const nodes = tableOrder(cluster.nodes.values());
   const { noun, voters } = votersAmong(nodes, cluster);
+  // A broadcast's quorum is a majority of all acceptors that it may have, started or not.
+  const total = cluster.preset?.configuration.multicast?.acceptorsMax ?? voters.length;
   const upCount = voters.filter(({ processState }) => processState === 'up').length;
   // A client may stop when its work is done, and the end of a run stops all.
   const isDone = ({ processState, roles }: NodeView): boolean =>
@@ -24,9 +26,9 @@ export function nodesUp(cluster: ClusterView): NodesUp {
   const dead = nodes.filter((node) => isDead(node) && !isDone(node) && !voters.includes(node));
   const others = dead.length > namedOthersMax ? `${dead.length} others` : formatList(dead.map(({ label }) => label));
   return {
-    text: `${upCount} of ${formatQuantity(voters.length, noun)} up`,
-    shortText: `${upCount} of ${voters.length} up`,
-    areAllUp: upCount === voters.length,
+    text: `${upCount} of ${formatQuantity(total, noun)} up`,
+    shortText: `${upCount} of ${total} up`,
+    areAllUp: upCount === total,
     othersText: dead.length === 0 ? '' : `${others} down`,
   };
 }

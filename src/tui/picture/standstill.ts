@@ -2,7 +2,7 @@
 import { protocolViews } from '../../protocols/views.js';
 import { linksOf } from '../../views/cluster/links.js';
 import type { ClientRequest } from '../../views/requests/request.js';
-import { obstacleCause, quorumLossText } from '../../checker/blocked/obstacle-text.js';
+import { lacksAcceptors, obstacleCause, quorumLossText } from '../../checker/blocked/obstacle-text.js';
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
 import { protocolLayouts } from '../../protocols/layouts.js';
 import type { DecidingRun, DecisionState } from '../../views/cluster/outcome.js';
@@ -52,6 +52,7 @@ function isOrdinary(obstacle: Obstacle, { nodes }: ClusterView): boolean {
     default:
       return (
         isWhole &&
+        !lacksAcceptors(obstacle) &&
         'unavailable' in obstacle &&
         obstacle.unavailable.every(({ why }) => why === 'not-started' || why === 'not-reporting')
       );

@@ -173,3 +173,15 @@ describe.each(presets)('through the store, in %s', { tags: 'slow' }, (preset) =>
     }
   });
 });
+
+test.each([
+  [[], 1, 3, 2],
+  [['nodes.acceptors=2', 'broadcast.acceptors-max=5'], 2, 5, 3],
+])('a broadcast that starts too few acceptors is blocked: %j', async (overrides, started, total, needed) => {
+  const feed = feedOf(await recordsOf('multicast-1-acceptor', { untilMs: 8_000, overrides }));
+  const [first, second] = headerRows(stateAt(100, 24), factsOf(feed), 2);
+  expect(first).toContain(`${started} of ${total} acceptors up`);
+  expect(second).toContain(
+    `BLOCKED 160 requests  no quorum: only ${started} of ${total} acceptors started, ${needed} needed`,
+  );
+});

@@ -1,25 +1,36 @@
 /** What a broadcast has decided and learned, and what has become of a typed value. */
-import { learnedState, type RunOutcome, quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
+import {
+  learnedState,
+  type Outcome,
+  type RunOutcome,
+  quotedValue,
+  type TypedOutcome,
+} from '../../../views/cluster/outcome.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { courseChecksOutcome } from '../../../views/cluster/course-checks.js';
-import { formatThousands } from '../../../views/words/words.js';
+import { formatList, formatThousands } from '../../../views/words/words.js';
 import { leadershipOutcomes, unansweredOutcome } from '../../slots/view/outcome.js';
 import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { tolerableAcceptorFailures } from './split-brain.js';
 
 /** The number of learned values, the leader, and the checks of the learners' output. */
 export function broadcastOutcome(run: ShownRun): RunOutcome {
-  const { cluster } = run;
-  // Warn if wiping one more acceptor could cause a split brain. Wiped acceptors forget that the cluster exists, so a
-  // quorum of them could form a second cluster and decide other values.
-  const noSpare = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'acceptor restart is unsafe';
-  const notes = [
-    ...(tolerableAcceptorFailures(cluster) === 0 ? [{ text: noSpare, tone: 'warn' } as const] : []),
-    ...leadershipOutcomes(run),
-    courseChecksOutcome(run),
-  ];
+  const notes = [...noSpareOutcomes(run), ...leadershipOutcomes(run), courseChecksOutcome(run)];
   return { state: learnedState(run), notes };
+}
+
+/**
+ * Warns if wiping one more acceptor could cause a split brain. A cluster that was started with a bare quorum cannot
+ * even spare an acceptor that keeps its disk, so that is said instead.
+ */
+function noSpareOutcomes({ cluster }: ShownRun): readonly Outcome[] {
+  if (tolerableAcceptorFailures(cluster) !== 0) return [];
+  const acceptors = [...cluster.nodes.values()].filter(({ roles }) => roles.includes('acceptor'));
+  if (acceptors.length === cluster.logView?.settings.quorums.phase2)
+    return [{ text: `every quorum needs ${formatList(acceptors.map(({ label }) => label))}`, tone: 'warn' }];
+  const text = cluster.preset?.storage === 'disk' ? 'unsafe to wipe an acceptor' : 'acceptor restart is unsafe';
+  return [{ text, tone: 'warn' }];
 }
 
 export function broadcastValueOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome | null {

@@ -136,7 +136,7 @@ describe('the warning that a wiped acceptor may start a second broadcast', () =>
 
   test('appears if only two of three acceptors started, and a wipe asks first', async () => {
     const two = await feedAt('multicast-2-acceptors', 60_000, [kill]);
-    expect(textOf(stateAt(132, 24), two)).toContain('unsafe to wipe an acceptor');
+    expect(textOf(stateAt(132, 24), two)).toContain('every quorum needs a1 and a2');
     expect(pageText(a1, two)).toMatch(/warning +if one more acceptor loses its data/);
     const now = factsOf(two);
     expect(asked('r', now)).toBe('1 commands');
