@@ -17,7 +17,12 @@ import { isSyncing } from './syncing.js';
 
 /** What a protocol says about a node. `cardOf` adds the name, and the state of the process. */
 export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> &
-  Partial<Pick<Card, 'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines' | 'decided' | 'fittedRows'>>;
+  Partial<
+    Pick<
+      Card,
+      'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines' | 'decided' | 'fittedRows' | 'splitSummary'
+    >
+  >;
 
 const presences: { readonly [State in ProcessState]: Card['presence'] } = {
   up: 'up',

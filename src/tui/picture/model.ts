@@ -81,6 +81,11 @@ export type Card = {
   readonly fittedRows?: (width: number, rowsMax: number) => readonly CardRow[];
   /** The one row of a card that has room for no more. */
   readonly summary: CardRow;
+  /**
+   * A request and what became of it, for a `summary` that does not fit whole. A frame has them in its one row and its
+   * lower edge. A card without a frame shows `brief`, rather than scraps of values.
+   */
+  readonly splitSummary?: readonly [request: CardRow, result: CardRow];
   /** A meter that stands at the right end of `summary`, if that leaves room. */
   readonly aside?: CardRow;
   /** The facts of ranks 1 and 2 for a card without a frame, in several lengths, the longest first. Else `summary`. */
@@ -116,7 +121,8 @@ export type CardGroup = {
 export type PictureColumn = 'left' | 'right';
 
 export type LogCell =
-  | { readonly state: 'empty' | 'snapshot' }
+  /** A hole is an empty position before one that the same node has filled. */
+  | { readonly state: 'empty' | 'hole' | 'snapshot' }
   | (CellValue & { readonly state: 'voted'; readonly ballot: string })
   | (CellValue & { readonly state: 'decided' });
 

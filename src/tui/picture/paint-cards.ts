@@ -42,7 +42,9 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
     if (spans.length > 0) grid.putSpans(side === 'left' ? x + 1 : x + width - 1 - length, row, padded, length);
   };
   const stale = (spans: readonly Span[]): readonly Span[] => spans.map((each) => staleSpan(each, card));
-  const rows = fittingRows(card, width - 4, height - 2);
+  const isSummaryCut = height === 3 && spansWidth(wholeRowSpans(card.summary, width - 4, values)) > width - 4;
+  const [request, result] = isSummaryCut ? (card.splitSummary ?? []) : [];
+  const rows = request === undefined ? fittingRows(card, width - 4, height - 2) : [request];
   const displaced = byRank(card.rows.filter(({ edge, label }) => edge && !rows.some((row) => row.label === label)));
 
   // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
@@ -57,7 +59,7 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   else if (upperWord !== null && upperRoom > 0 && !isWordBelow)
     putInEdge([span(truncate(upperWord.text, upperRoom), upperWord.look)], y, 'right');
 
-  const lowerRows = displaced.filter((row) => row !== upperRow);
+  const lowerRows = result === undefined ? displaced.filter((row) => row !== upperRow) : [result];
   const lowerWord = isWordBelow ? word : lowerWordOf(card, lowerRows[0], width - 4);
   const lowerRoom = width - 4 - (lowerWord === null ? 0 : widthOf(lowerWord.text) + 2);
   const lower =
@@ -210,7 +212,8 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
   }
   if (head === null) {
     if (fits(summary)) return summary;
-    if (form === 'line') return rowSpans(card.summary, 0, room, values);
+    if (form === 'line' && (card.splitSummary === undefined || room >= cutSummaryWidthMin))
+      return rowSpans(card.summary, 0, room, values);
     const ticked = [span('✓', 'dim'), ...whole([brief])];
     if (isDecision && fits(ticked)) return ticked;
   } else {
@@ -228,6 +231,9 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
 
 /** Holds a field such as `promised 13`, and the number of the others. */
 const fittedWidthMin = 15;
+
+/** Holds a word of a request, and one of its result. */
+const cutSummaryWidthMin = 18;
 
 const presenceMarks = { paused: 'z', dead: '✕', absent: '?' } as const;
 

@@ -30,6 +30,8 @@ const cellsMax = 48;
 const longWidth = 17;
 /** The number of cells follows the values in this many of the newest positions. */
 const measuredPositions = 12;
+/** The dots of an empty cell tell it from a value, also without colours. */
+const holeText = '·hole·';
 
 export function logWindow(log: CellLog, place: LogPlace): LogWindow {
   const count = cellCount(log, place.sureWidth);
@@ -112,7 +114,7 @@ function sharedByNeed(wanted: readonly number[], room: number): readonly number[
 
 /** With the brackets of a vote, and the mark of a wrong value. */
 function wantedWidth(cell: LogCell): number {
-  if (!('text' in cell)) return 1;
+  if (!('text' in cell)) return cell.state === 'hole' ? holeText.length : 1;
   const width = Math.max(1, textWidthOf(cell));
   return width + (cell.state === 'voted' ? 2 : 0) + (cell.isWrong === true ? 1 : 0);
 }
@@ -185,6 +187,7 @@ function paintWithBallot(
 type CellContext = { readonly isInConflict: boolean; readonly isUnderLoad: boolean; readonly values: ValuesInSight };
 
 function cellSpan(cell: LogCell, width: number, { isInConflict, isUnderLoad, values }: CellContext): Span {
+  if (cell.state === 'hole') return span(centred(holeText, width), 'warn');
   if (!('text' in cell))
     return cell.state === 'empty' ? span(centred('·', width), 'faint') : span('░'.repeat(width), 'good');
   const isWrong = cell.isWrong === true || isInConflict;

@@ -12,6 +12,7 @@ export function waitingContent(request: ClientRequest, facts: RunFacts): CardCon
   return {
     rows: [textRow('', text), textRow('', span(`waits ${waitSoFarText(request.askedAtMs, facts)}`, 'warn'))],
     summary: textRow('', span('waits ', 'warn'), text),
+    splitSummary: [textRow('', text), textRow('', span('waits', 'warn'))],
     brief: span('waits', 'warn'),
   };
 }
@@ -19,5 +20,6 @@ export function waitingContent(request: ClientRequest, facts: RunFacts): CardCon
 export const givenUpContent = (request: Span): CardContent => ({
   rows: [textRow('', request), textRow('', span('given up', 'warn'))],
   summary: textRow('', span('gave up ', 'warn'), request),
+  splitSummary: [textRow('', request), textRow('', span('given up', 'warn'))],
   brief: span('gave up', 'warn'),
 });

@@ -215,8 +215,8 @@ export function linkFaultTexts(node: NodeView, facts: RunFacts, namesSide = true
   const others: string[] = [];
   for (const fault of faults) {
     if (fault.type === 'partition' && namesSide) cuts.push(partitionSideText(fault.groups, node));
-    else if (fault.type === 'links' && isLinkCut(fault)) cuts.push(linkCutText(fault, node, facts));
-    else if (fault.type === 'links') others.push(linkEffectText(fault));
+    else if (fault.type === 'links' && isLinkCut(fault)) cuts.push(linkFaultText(fault, node, facts));
+    else if (fault.type === 'links') others.push(linkFaultText(fault, node, facts));
   }
   return [...cuts, ...new Set(others)];
 }
@@ -224,13 +224,22 @@ export function linkFaultTexts(node: NodeView, facts: RunFacts, namesSide = true
 const partitionSideText = (groups: readonly (readonly NodeView['node'][])[], { node }: NodeView): string =>
   `side ${groups.findIndex((group) => group.includes(node)) + 1} of ${groups.length}`;
 
-/** Describes a cut link as seen from the node: "cut off", "cut to a3", "cut from p0". */
-function linkCutText({ affectedLinks }: LinkFault, { node }: NodeView, facts: RunFacts): string {
-  if (affectedLinks.type === 'around') return 'cut off';
-  const names = nodesOf(facts);
-  const end = (nodes: readonly NodeView['node'][] | null): string => (nodes === null ? 'all' : nodesText(nodes, names));
-  return affectedLinks.from?.includes(node) ? `cut to ${end(affectedLinks.to)}` : `cut from ${end(affectedLinks.from)}`;
+/**
+ * Describes a fault as seen from the node: "cut off", "loss 20% to a3", "accept cut from p0". A loss names its limits,
+ * since the node's other messages are seen to pass.
+ */
+function linkFaultText({ effect, affectedLinks, types }: LinkFault, { node }: NodeView, facts: RunFacts): string {
+  if (effect.kind !== 'loss') return linkEffectTexts[effect.kind];
+  const isCut = effect.ratio === 1;
+  const loss = `${typesPrefix(types)}${isCut ? 'cut' : `loss ${ratioCommandText(effect.ratio)}`}`;
+  if (affectedLinks.type === 'around') return isCut ? `${loss} off` : loss;
+  const { from, to } = affectedLinks;
+  const end = (nodes: readonly NodeId[] | null): string => (nodes === null ? 'all' : nodesText(nodes, nodesOf(facts)));
+  return from?.includes(node) ? `${loss} to ${end(to)}` : `${loss} from ${end(from)}`;
 }
 
-const linkEffectText = ({ effect }: LinkFault): string =>
-  effect.kind === 'loss' ? `loss ${ratioCommandText(effect.ratio)}` : linkEffectTexts[effect.kind];
+function typesPrefix(types: LinkFault['types']): string {
+  if (types === null) return '';
+  const names = [...new Set(types.map(ruleTypeName))];
+  return names.length === 1 ? `${names[0]} ` : `${names.length} types `;
+}

@@ -18,7 +18,7 @@ type LogEntry = { readonly slot: number; readonly value: string | null } & (
 );
 
 /** More slots and lines than the widest screen shows. */
-const recentEntriesMax = 64;
+export const recentEntriesMax = 64;
 
 export class NodeProgress {
   promises: Tally | null = null;

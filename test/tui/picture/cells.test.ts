@@ -28,8 +28,7 @@ const misnumbered = (painted: Painted): readonly string[] =>
   readCells(painted).flatMap(({ number, text }, index, [first]) => {
     const { log } = painted.picture;
     const state = log?.nodes[0] === undefined ? '' : log.cellAt(log.nodes[0], +number - log.firstNumber).state;
-    const seen =
-      text === '·' ? 'empty' : text.startsWith('░') ? 'snapshot' : text.startsWith('(') ? 'voted' : 'decided';
+    const seen = text === '·' ? 'empty' : ({ '·': 'hole', '░': 'snapshot', '(': 'voted' }[text.charAt(0)] ?? 'decided');
     return number === `${Number(first?.number) + index}` && state === seen ? [] : [`${number}: ${text}`];
   });
 
@@ -120,7 +119,7 @@ test("the tour's hole in the log has three replicas and the values A and B, and 
     .map((row) => row.trim().split(/ +/).slice(0, 5).join(' '));
   expect(rows).toEqual([
     'slot 0 1 2 3',
-    expect.stringMatching(/^r0 · /),
+    expect.stringMatching(/^r0 ·hole· /),
     ...['r1', 'r2'].map((name) => expect.stringMatching(`^${name} no-op (?:A B|B A) ·$`)),
   ]);
 });

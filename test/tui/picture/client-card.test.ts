@@ -33,3 +33,12 @@ test("at 160 columns, a bank's refusal is whole, and hidden accounts do not read
   expect(text).toContain('alice=70 bob=30, …');
   expect(textOf(paintedOf(facts, 200, 22))).toMatch(/bob=30, 1 more/);
 });
+
+test.each([
+  ['skip-slot', 1_000, /│ message 1…0 │.*\n╰ waits ─+╯/],
+  ['skip-slot', 40_000, /│ message 4…0 │.*\n╰ → message \d ╯/],
+  ['multiple-clients-multiple-requests', 20_000, / c5 message \d+ /],
+])('in %s after %i ms, a small card has at most one long value in a row', async (preset, untilMs, card) => {
+  const facts = factsOf(feedOf(await recordsOf(preset, { untilMs })));
+  expect(textOf(paintedOf(facts, 78, 14))).toMatch(card);
+});
