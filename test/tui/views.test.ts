@@ -1,0 +1,59 @@
+/** Which panes the keys show, and which of them has the focus. */
+import { stripVTControlCharacters } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/paxos/ballot.js';
+import { currentLayout } from '../../src/tui/panes/layout.js';
+import { shownPaneOf } from '../../src/tui/panes/live-panes.js';
+import { areChartsShown, type State } from '../../src/tui/state/state.js';
+import { factsOf, feedAt, framedScreenOf, press, stateAt } from './scene.js';
+
+const feed = await feedAt('replicas', 4_000);
+const facts = factsOf(feed);
+const viewKeys = ['0', '1', '2', '3', '4', '5', '6', 'tab', 'shift-tab', 'esc', 'o'];
+const after = (state: State, keys: string): State => ({
+  ...press(state, facts, ...keys.split(' ')).state,
+  notice: null,
+});
+
+function panesOf(state: State): readonly string[] {
+  const { nodePaneRows, picture, livePanes } = currentLayout(state, facts);
+  const upper = picture === null ? 'table' : 'picture';
+  const lower = areChartsShown(state) ? 'charts' : shownPaneOf(state, facts);
+  return [...(nodePaneRows > 0 ? [upper] : []), ...(livePanes.rows > 0 ? [lower] : [])];
+}
+
+const paintedFocuses = new Map<string, readonly string[]>();
+
+/** The tabs that the screen has in brackets. */
+function focusesOf(state: State): readonly string[] {
+  const key = JSON.stringify(state);
+  const focuses =
+    paintedFocuses.get(key) ??
+    framedScreenOf(state, feed, facts)
+      .map(stripVTControlCharacters)
+      .flatMap((row) => (row.startsWith('╭') ? (row.match(/\[.+?\]/g) ?? []) : []));
+  paintedFocuses.set(key, focuses);
+  return focuses;
+}
+
+const lookOf = (state: State): string =>
+  [...panesOf(state), ...focusesOf(state), ...(state.eventLog.onlySelectedNode ? ['(one node)'] : [])].join(' ');
+
+describe.each([
+  [70, 24],
+  [120, 36],
+  [160, 60],
+])('at %ix%i', (columns, rows) => {
+  const start = after(stateAt(columns, rows, { selected: nodeId(0) }), '0');
+
+  test('the keys lead to the known screens', { tags: 'slow' }, async () => {
+    const beginnings = [...'0123456o', '1 6', '4 0', '4 3', '4 5', '5 tab', '5 o', '6 2', '6 5', '2 o 5'];
+    const ways = new Map<string, readonly string[]>();
+    for (const keys of beginnings.flatMap((first) => viewKeys.map((key) => `${first} ${key}`))) {
+      const look = lookOf(after(start, keys));
+      ways.set(look, [...(ways.get(look) ?? []), keys]);
+    }
+    const lines = [...ways].map(([look, keys]) => `${look}: ${keys.join(', ')}\n`);
+    await expect(lines.sort().join('')).toMatchFileSnapshot(`golden/views-${columns}x${rows}.txt`);
+  });
+});
