@@ -2,7 +2,7 @@
 import type { Store } from './store.js';
 import type { WindowPage } from './state/list-window.js';
 import { currentLayout } from './panes/layout.js';
-import { currentListPage, isDiagramFocused } from './state/state.js';
+import { currentListPage, isDiagramFocused, viewerOf } from './state/state.js';
 import { currentPage, plainPageText } from './screens/page.js';
 import { formatQuantity } from '../views/words/words.js';
 import { listClipboardText } from './screens/fault-panel.js';
@@ -31,13 +31,13 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
       description: 'the visible diagram',
     };
   }
-  if (state.focus === 'messages') {
+  if (state.view.focus === 'pane' && viewerOf(state) === 'messages') {
     const messages = shownItems(panes.messages.page(panePageRows(layout, 'messages')));
     const text = messages.map((message) => plainMessageText(message, facts)).join('\n');
     return { text, description: formatQuantity(messages.length, 'message') };
   }
   const node = nodeOf(facts, state.selected);
-  if (state.focus === 'nodes' && node !== null) {
+  if (state.view.focus === 'nodes' && node !== null) {
     const nodePage = currentPage({ ...state, overlay: { type: 'node' } }, facts);
     return {
       text: nodePage === null ? '' : plainPageText(nodePage),

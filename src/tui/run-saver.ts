@@ -2,7 +2,7 @@
 import { maxOf, minOf } from '../collections/long-lists.js';
 import type { Session, SessionRequest } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
-import type { SaveRequest } from './state/state.js';
+import { type SaveRequest, isDiagramShown } from './state/state.js';
 import { diagramPageRows } from './panes/diagram-pane.js';
 import type { HomeTarget } from './state/menu.js';
 import { currentLayout } from './panes/layout.js';
@@ -133,7 +133,7 @@ const diagramEventsMax = 10_000;
 
 /** The visible rows of an open diagram. Otherwise the whole run or, of a long one, the events around its last decision. */
 export function diagramPartOf(store: Store, eventsMax = diagramEventsMax): DiagramPart {
-  if (store.state.diagram.isShown) return { extent: 'visible', ...visibleTimeRange(store) };
+  if (isDiagramShown(store.state)) return { extent: 'visible', ...visibleTimeRange(store) };
   const { events } = store.facts;
   const { total, first, timeMarks } = events;
   if (total <= eventsMax) return { extent: 'whole', fromMs: 0, toMs: events.timeOf(total) };

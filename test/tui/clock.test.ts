@@ -218,7 +218,7 @@ describe('the screen after an event', () => {
         ({ key, to }) => to === node && key.from === cause.from && key.step === cause.step && key.part === cause.part,
       );
       if (about === undefined || about.message.type.endsWith('-ack')) continue;
-      const state: State = { ...stateAt(160, 14), focus: 'messages', atEvent: event };
+      const state: State = stateAt(160, 14, { pane: 'messages', atEvent: event });
       const link = `[a-z]${about.key.from}→ [a-z]${about.to}`;
       const row = `${(about.sentAtMs / 1_000).toFixed(3)} +${link} +${about.message.type}`;
       expect(pastPaneRowsOf(state, feed, seen(state)).join('\n')).toMatch(new RegExp(row));

@@ -15,6 +15,7 @@ import { stylePattern, widthOf } from '../../src/tui/terminal/width.js';
 import { type Run, simulated } from '../recording/diagram/small-run.js';
 import { presetNamed, stateAt, insideFrame } from './scene.js';
 import { createWorldSession } from './world-session.js';
+import { isDiagramShown } from '../../src/tui/state/state.js';
 
 const runs = new Map<string, Run>();
 for (const [name, seed] of [
@@ -119,7 +120,7 @@ describe('keys on the diagram', () => {
     press(store, 'E', 'k', 'y');
     expect(store.state.overlay).toMatchObject({ type: 'certificate', decree: 0 });
     press(store, 'esc', '5');
-    expect(store.state.diagram.isShown).toBe(false);
+    expect(isDiagramShown(store.state)).toBe(false);
     expect(paneOf(store)[0]).toContain(' 2 Log ');
   });
 

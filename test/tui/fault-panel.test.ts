@@ -6,7 +6,7 @@ import { parseCommand } from '../../src/tui/keys/command-line.js';
 import { parseFaultCommand } from '../../src/tui/keys/fault-requests.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
 import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
-import type { State } from '../../src/tui/state/state.js';
+import { type State, withPane } from '../../src/tui/state/state.js';
 import { problemOfCrash, problemOfGroups, problemOfRules } from '../../src/faults/grammar/request-problems.js';
 import { a2, a3, p0, TraceScript } from '../checker/trace-script.js';
 import { FaultyRun } from './faulty-run.js';
@@ -280,7 +280,7 @@ describe('held messages', () => {
 
   test('show as held among the messages, and are counted in the header', () => {
     const { run } = heldRun();
-    const state = { ...sized(run, 80, 24), focus: 'messages' as const };
+    const state = withPane(sized(run, 80, 24), 'messages');
     const screen = screenOf(state, run.feed, run.facts).join('\n');
     expect(screen).toMatch(/p0→ a2 +prepare +1\.p0 +held/);
     expect(screen).toContain('2 held (h)');

@@ -22,7 +22,7 @@ type Frame = { readonly atMs: number; readonly header: string; readonly nodes: s
 /** The records of a 'live' run arrive out of order, as those of nodes that were started by hand. */
 type Watch = {
   readonly kind: 'live' | 'merged' | 'simulated';
-  readonly nodeView: State['nodeView'];
+  readonly nodeView: State['view']['nodes'];
   readonly fromMs: number;
 };
 

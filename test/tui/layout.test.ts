@@ -7,7 +7,7 @@ const run2 = {
   voterCount: 6,
   footerRows: 1,
   statisticsRows: 0,
-  isDiagramShown: false,
+  hasDiagram: false,
   isViewerOpen: false,
   picture: null,
 };
@@ -16,7 +16,7 @@ describe('the layout', () => {
   test('assigns every row exactly once, at every size and for any number of nodes', { tags: 'slow' }, () => {
     for (let columns = 40; columns <= 200; columns += 5) {
       for (let rows = 10; rows <= 60; rows++) {
-        for (const [nodeCount, isDiagramShown] of [0, 4, 9, 19, 60].flatMap((some) => [
+        for (const [nodeCount, hasDiagram] of [0, 4, 9, 19, 60].flatMap((some) => [
           [some, false] as const,
           [some, true] as const,
         ])) {
@@ -27,7 +27,7 @@ describe('the layout', () => {
             voterCount: Math.ceil(nodeCount / 3),
             footerRows: 1,
             statisticsRows: nodeCount % 4,
-            isDiagramShown,
+            hasDiagram,
             isViewerOpen: columns % 2 === 0,
             picture: null,
           });

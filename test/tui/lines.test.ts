@@ -191,7 +191,7 @@ describe('the mouse', () => {
     press(store, 'esc', '1');
     const { headerRows } = currentLayout(store.state, store.facts);
     mouse(store, 'click', headerRows + 3);
-    expect(store.state).toMatchObject({ focus: 'nodes', selected: 1, overlay: null });
+    expect(store.state).toMatchObject({ view: { focus: 'nodes' }, selected: 1, overlay: null });
     expect(mouse(store, 'click', headerRows + 3).state.overlay).toEqual({ type: 'node' });
   });
 
@@ -213,7 +213,7 @@ describe('the mouse', () => {
     const { row } = placeOf(store, /^│ +0 1\.r0 /);
     mouse(store, 'click', row);
     expect(store.facts.selectedSlot).toBe(0);
-    expect(store.state).toMatchObject({ selected, focus: 'eventLog', slots: { isShown: true }, overlay: null });
+    expect(store.state).toMatchObject({ selected, view: { focus: 'pane', stack: ['slots'] }, overlay: null });
     mouse(store, 'click', placeOf(store, /› +0 1\.r0 /).row, 60);
     expect(store.state.overlay).toMatchObject({ type: 'slot', slot: 0 });
   });

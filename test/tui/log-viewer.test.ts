@@ -260,7 +260,7 @@ describe.each([
     expect(await followsAfter(key, 'page-up', 'page-up', 'page-up', 'page-down')).toBe(false);
     expect(await followsAfter('page-down', 'page-down', 'page-down')).toBe(true);
     expect(await followsAfter('page-down')).toBe(true);
-    if (store.state.focus === 'nodes') await press('tab');
+    if (store.state.view.focus === 'nodes') await press('tab');
     expect(await followsAfter('up', 'down')).toBe(false);
     expect(await followsAfter('down')).toBe(true);
     expect(await followsAfter('down')).toBe(true);
@@ -274,7 +274,7 @@ describe.each([
 test('Down on the page of the last line keeps that line', async () => {
   const { store, press, lines } = readLog(await run());
   await press('2');
-  if (store.state.focus === 'nodes') await press('tab');
+  if (store.state.view.focus === 'nodes') await press('tab');
   await press('up', 'enter', 'down', 'down');
   expect(store.panes.eventLog.chosen).toBe(lines().at(-1));
 });

@@ -16,6 +16,7 @@ import { searchMoment } from '../../src/timeline/moment-search.js';
 import { findMoment } from '../../src/views/diagram/moments.js';
 import { whyDecided } from '../../src/timeline/why-decided.js';
 import { factsOf, pastScreenOf, presetNamed, stateAt } from './scene.js';
+import { withPane, withoutPane } from '../../src/tui/state/state.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-long-'));
 const opened: Session[] = [];
@@ -93,7 +94,7 @@ describe.each(presets)('a recording of %s, in its file and in memory', (preset) 
       fc.property(jumps, (places) => {
         for (const [atEvent, isDiagram] of places) {
           const state = stateAt(120, 40, { atEvent });
-          const shown = { ...state, diagram: { ...state.diagram, isShown: isDiagram } };
+          const shown = isDiagram ? withPane(state, 'diagram') : withoutPane(state, 'diagram');
           const rowsOf = (feed: RecordFeed) => {
             const { eventLog, ...moment } = feed.timeline.momentAt(atEvent);
             const { cluster, verdict, slots, traffic } = moment;

@@ -40,9 +40,9 @@ describe.each([0, 4])('below %i rows of a tour', (tourRows) => {
   const state = stateAt(120, 36, { isMouseEnabled: true, selected: nodeId(1), nodeView: 'picture', tourRows });
 
   test('a tab opens its view', () => {
-    expect(click(state, 'Table').state.nodeView).toBe('table');
-    expect(click(state, '5 Diagram').state.diagram.isShown).toBe(true);
-    expect(click(state, '3 Messages').state.focus).toBe('messages');
+    expect(click(state, 'Table').state.view.nodes).toBe('table');
+    expect(click(state, '5 Diagram').state.view.stack).toEqual(['diagram']);
+    expect(click(state, '3 Messages').state.view.stack).toEqual(['messages']);
     expect(click(state, /(?<=Charts ──)─/).state).toEqual(state);
   });
 
@@ -55,7 +55,7 @@ describe.each([0, 4])('below %i rows of a tour', (tourRows) => {
   });
 
   test('a row of the table selects its node', () => {
-    expect(click({ ...state, nodeView: 'table' }, /a2 +acceptor/).state.selected).toBe(2);
+    expect(click({ ...state, view: { ...state.view, nodes: 'table' } }, /a2 +acceptor/).state.selected).toBe(2);
   });
 
   test('a mark on the line of time goes to its event, and the end of the line to the present', () => {
@@ -163,9 +163,7 @@ describe('without a keyboard at 80x24, with a dead node', () => {
   test.each(['1 Table', '2 Log', '3 Messages', '5 Diagram', '6 Charts'])('%s has a way back, and one home', (tab) => {
     const opened = click(state, tab).state;
     expect(click(opened, /0 (picture|Cluster)/).state).toMatchObject({
-      nodeView: 'picture',
-      viewer: null,
-      diagram: { isShown: false },
+      view: { nodes: 'picture', stack: [] },
     });
     expect(click(opened, 'P home')).toEqual(press(opened, facts, 'P'));
   });

@@ -66,7 +66,7 @@ test.each([80, 100])('a long value does not touch the outcome column at %i colum
   const feed = await feedAt('run', 30_000, [
     { atMs: 100, request: { type: 'propose', value, proposer: null, client: null } },
   ]);
-  const state = stateAt(columns, 40, { focus: 'messages' });
+  const state = stateAt(columns, 40, { pane: 'messages' });
   const wrapped = screenOf(state, feed).join('\n');
   expect(wrapped).toMatch(/delivered.*\n.* {10}a-value-that-is-so-long/);
   const cut = screenOf(press(state, factsOf(feed), 'w').state, feed).join('\n');
@@ -128,7 +128,7 @@ test('a lost quorum is named in a header of any height', async () => {
 });
 
 test.each([160, 99])('the outcomes of all messages are aligned at %i columns', async (columns) => {
-  const rows = screenOf(stateAt(columns, 60, { focus: 'messages' }), await feedAt('duel', 15_000)).filter((row) =>
+  const rows = screenOf(stateAt(columns, 60, { pane: 'messages' }), await feedAt('duel', 15_000)).filter((row) =>
     row.includes('→'),
   );
   expect(rows.join('\n')).toContain(' late');
@@ -195,9 +195,9 @@ test.each(['replicas', 'multicast', 'run2'])(
     for (const atMs of [4_000, 9_000]) {
       const feed = await feedAt(preset, atMs);
       for (const state of [
-        stateAt(160, 48, { focus: 'messages' }),
-        stateAt(100, 30, { focus: 'messages' }),
-        stateAt(80, 24, { focus: 'messages' }),
+        stateAt(160, 48, { pane: 'messages' }),
+        stateAt(100, 30, { pane: 'messages' }),
+        stateAt(80, 24, { pane: 'messages' }),
       ]) {
         const rows = screenOf(state, feed);
         const pane = rows
@@ -213,5 +213,5 @@ test.each(['replicas', 'multicast', 'run2'])(
 test('a delayed message says "delayed" once', async () => {
   const feed = await feedAt('replicas', 1_000);
   Object.assign(feed.messages.messages.at(-1) ?? {}, { state: 'delayed', stateDetail: 'delayed by 5 ms' });
-  expect(screenOf(stateAt(160, 48, { focus: 'messages' }), feed).join('\n')).toMatch(/ delayed by 5 ms/);
+  expect(screenOf(stateAt(160, 48, { pane: 'messages' }), feed).join('\n')).toMatch(/ delayed by 5 ms/);
 });

@@ -7,7 +7,7 @@ import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
 import { footerRowsFor } from '../../src/tui/panes/layout.js';
 import { currentPage } from '../../src/tui/screens/page.js';
-import type { State } from '../../src/tui/state/state.js';
+import { type State, isDiagramShown, withPane } from '../../src/tui/state/state.js';
 import { factsOf, feedAt, presetPlace, press, stateAt, footerRows, pageRows } from './scene.js';
 
 let facts: RunFacts;
@@ -57,7 +57,7 @@ test('the state of a run is reset when another run opens, or the user leaves or 
       atEvent: 5,
       playbackSpeed: 2,
       overlay: { type: 'node' },
-      slots: { isShown: true, follow: false },
+      slots: { follow: false },
     },
     backgroundSearch: { id: 1, text: 'Looking', progress: 0.5 },
     undoableChanges: [{ type: 'pause', text: 'the pause', undoneText: 'Undone.', node: a3 }],
@@ -66,7 +66,7 @@ test('the state of a run is reset when another run opens, or the user leaves or 
       checkedEvents: facts.events.total,
     },
   };
-  const fresh = { ...run, selected: null, slots: { isShown: true, follow: true } };
+  const fresh = { ...run, selected: null, slots: { follow: true } };
   const duel = presetPlace('duel');
   const opening = reduce(used, { type: 'opening', to: duel }, facts).state;
   expect(opening).toEqual({ ...fresh, screen: 'opening', openedTarget: duel });
@@ -327,7 +327,7 @@ describe('leaving', () => {
     const drawn = press(run, recorded, '5').state;
     const onRow = { ...drawn, diagram: { ...drawn.diagram, follow: false } };
     const steps = [onRow, press(onRow, recorded, 'esc').state, press(onRow, recorded, 'esc', 'esc').state];
-    expect(steps.map(({ diagram }) => [diagram.isShown, diagram.follow])).toEqual([
+    expect(steps.map((state) => [isDiagramShown(state), state.diagram.follow])).toEqual([
       [true, false],
       [true, true],
       [false, true],
@@ -491,7 +491,7 @@ describe('other transitions', () => {
   });
 
   test('f on the diagram sets the filter of the log, whichever pane had the focus', () => {
-    const drawn: State = { ...run, focus: 'messages', diagram: { ...run.diagram, isShown: true } };
+    const drawn: State = withPane(withPane(run, 'messages'), 'diagram');
     const { state } = press(drawn, facts, 'f', 'a', 'enter');
     expect([state.eventLog.filter, state.messages.filter]).toEqual(['a', '']);
   });

@@ -89,7 +89,7 @@ describe('a screen', () => {
     const feed = await feedAt('run2', 12_000);
     const wide = screenOf(stateAt(160, 40), feed).join('\n');
     expect(wide).not.toContain('delivered');
-    const low = screenOf(stateAt(80, 24, { focus: 'messages' }), await feedAt('run2', 3_000)).join('\n');
+    const low = screenOf(stateAt(80, 24, { pane: 'messages' }), await feedAt('run2', 3_000)).join('\n');
     expect(low).toMatch(/\[3 Messages\]/);
     expect(low).toMatch(/p\d+ *→ +a\d +(prepare|accept) /);
     expect(low).not.toMatch(/\[2 Log\]/);

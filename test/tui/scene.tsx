@@ -24,6 +24,7 @@ import { Rows } from '../../src/tui/parts/rows.js';
 import { paintHelp } from '../../src/tui/help.js';
 import { paintPage } from '../../src/tui/parts/page-view.js';
 import { currentListPage, type Page, type ScreenCommand, type State, initialState } from '../../src/tui/state/state.js';
+import { type Pane, type View, openPane } from '../../src/tui/state/view.js';
 import { Footer } from '../../src/tui/footer.js';
 import { paintHeader } from '../../src/tui/panes/header.js';
 import { headlineText } from './picture/headline-text.js';
@@ -121,10 +122,14 @@ const entries = ['run', 'run2', 'run3', 'duel'].map((name) => ({
   target: presetPlace(name),
 }));
 
-/** The state of a run that shows the table. */
-export function stateAt(columns: number, rows: number, change: Partial<State> = {}): State {
+type Scene = Partial<State> & { readonly nodeView?: View['nodes']; readonly pane?: Pane };
+
+/** The state of a run. By default it shows the table, and no pane is open. */
+export function stateAt(columns: number, rows: number, { nodeView = 'table', pane, ...change }: Scene = {}): State {
   const state = initialState({ entries, columns, rows, nowMs: 0 });
-  return { ...state, screen: 'run', nodeView: 'table', openedTarget: presetPlace('run2'), ...change };
+  const base = { ...state.view, nodes: nodeView };
+  const view = pane === undefined ? base : openPane(base, pane);
+  return { ...state, screen: 'run', view, openedTarget: presetPlace('run2'), ...change };
 }
 
 /** Presses keys by name in order. Returns the new state and the commands that the keys produced. */

@@ -91,7 +91,7 @@ function open() {
   let work = Promise.resolve();
   let tell = (): void => {};
   const store: Store = new Store({
-    initialState: stateAt(120, 40, { focus: 'eventLog' }),
+    initialState: stateAt(120, 40, { pane: 'eventLog' }),
     now: () => 0,
     runCommand: (command) => {
       if (command.type !== 'scroll' || scrollPane(store, command.pane, command.scroll)) return;

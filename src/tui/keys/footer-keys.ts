@@ -71,7 +71,7 @@ export const nodeKeyRank: Rank = viewerRank(6, (state) => (isOnSteps(state) ? 4 
 /** What Up and Down do; an empty string where the footer does not name them. */
 export function arrowsHint(state: State, facts: RunFacts): string {
   if (state.overlay !== null) return '';
-  if (isInViewer(state)) return state.focus === 'nodes' ? 'node' : 'line';
+  if (isInViewer(state)) return state.view.focus === 'nodes' ? 'node' : 'line';
   return isOnSteps(state) || isAtControls(state, facts) ? 'select' : '';
 }
 

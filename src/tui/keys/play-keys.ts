@@ -18,6 +18,9 @@ import {
   type Transition,
   transitionTo,
   withFooterNotice,
+  isDiagramShown,
+  withPane,
+  withoutPane,
 } from '../state/state.js';
 import { friendsAsDrawn } from '../screens/play-panes.js';
 import { playLayoutOf } from '../screens/play-layout.js';
@@ -220,7 +223,7 @@ export const playKeys: readonly KeySection[] = [
       {
         keys: '5',
         hint: 'diagram',
-        currentHint: ({ diagram }) => (diagram.isShown ? 'story' : null),
+        currentHint: (state) => (isDiagramShown(state) ? 'story' : null),
         label: 'replace the Story pane with a diagram of who sends what to whom; press again to close it',
         effect: plays(toggleDiagram),
       },
@@ -601,12 +604,11 @@ function askForValue(state: State, { playView, playState }: PlayContext): Transi
 
 /** Opens the diagram and gives it the focus, or closes it. */
 function toggleDiagram(state: State, { playView }: PlayContext): Transition {
-  const isShown = !state.diagram.isShown;
+  const isShown = !isDiagramShown(state);
   const focus = isShown ? 'diagram' : playView.focus === 'diagram' ? 'messages' : playView.focus;
   return transitionTo({
-    ...state,
+    ...(isShown ? withPane(state, 'diagram') : withoutPane(state, 'diagram')),
     playView: { ...playView, focus },
-    diagram: { ...state.diagram, isShown, follow: true },
   });
 }
 
@@ -626,7 +628,7 @@ function focusList(focus: PlayPane): KeyEffect {
 function focusNextList(direction: Direction): KeyEffect {
   return plays((state, { playView }) => {
     const lists: readonly PlayPane[] = ['messages', 'timers', 'friends'];
-    const panes = state.diagram.isShown ? [...lists, 'diagram' as const] : lists;
+    const panes = isDiagramShown(state) ? [...lists, 'diagram' as const] : lists;
     const focus = panes[(panes.indexOf(playView.focus) + direction + panes.length) % panes.length] ?? 'messages';
     return transitionTo({ ...state, playView: { ...playView, focus, picked: null } });
   });
@@ -639,7 +641,7 @@ export function movePlayCursor(by: MoveUnit, direction: Direction): KeyEffect {
     const scrollDiagram = (scroll: Scroll): Transition =>
       transitionTo(state, { type: 'scroll', pane: 'diagram', scroll });
     if (focus === 'diagram') return scrollDiagram({ by, direction });
-    if (by === 'page' && state.diagram.isShown)
+    if (by === 'page' && isDiagramShown(state))
       return scrollDiagram({ by: 'rows', rows: direction * historyRowsPerKey });
     if (by === 'page') return transitionTo(scrollStory(state, { playView, playState }, facts, direction));
     const at = { state, playView, playState };

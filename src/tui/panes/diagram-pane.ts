@@ -190,14 +190,14 @@ const padRows = (lines: readonly string[], rows: number, width: number): string[
  */
 function paintColumnNames(layout: DiagramLayout, state: State): string {
   const { columnWidth, columns, width } = layout;
-  const { selected, focus } = state;
+  const { selected } = state;
   const start = columnNamesLine({ ...layout, columns: [] });
   const names = columns.map(({ nodes, label }) => {
     const isSelected = selected !== null && nodes.includes(selected);
     const name = isSelected && nodes.length > 1 ? layout.diagramNames.label(selected) : label;
     const text = truncate(name, columnWidth - 1);
-    const paint = isSelected ? (focus === 'nodes' ? inverse : bold) : nodes.length === 1 ? columnPaint(nodes[0]) : dim;
-    return paint(text) + ' '.repeat(columnWidth - text.length);
+    const paint = nodes.length === 1 ? columnPaint(nodes[0]) : dim;
+    return (isSelected ? inverse(text) : paint(text)) + ' '.repeat(columnWidth - text.length);
   });
   return padStyled(dim(start) + names.join(''), width);
 }

@@ -20,7 +20,7 @@ import {
 } from '../../views/diagram/rows.js';
 import { type Direction, ListWindow } from '../state/list-window.js';
 import type { RunFacts } from '../state/facts.js';
-import { filterOf, type State } from '../state/state.js';
+import { filterOf, type State, isDiagramShown } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/cluster/waits.js';
@@ -60,7 +60,7 @@ const isScreenUnchanged = (one: State, other: State | null): boolean =>
   one.eventLog === other.eventLog &&
   one.overlay === other.overlay &&
   one.selected === other.selected &&
-  one.focus === other.focus &&
+  one.view === other.view &&
   one.columns === other.columns &&
   one.rows === other.rows;
 
@@ -109,7 +109,7 @@ export class DiagramView {
     if (this.reusesLastPaint) return;
     this.#state = state;
     const configuration = facts.cluster.preset?.configuration;
-    if (!(state.diagram.isShown || isUnderPicture) || configuration === undefined) {
+    if (!(isDiagramShown(state) || isUnderPicture) || configuration === undefined) {
       if (this.#rows !== null) this.window = new ListWindow();
       this.#rows = null;
       this.#isFlood = false;
@@ -121,7 +121,7 @@ export class DiagramView {
     const isWhole = level === 'debug';
     const wanted = onlySelectedNode ? selected : null;
     const needsAll =
-      state.diagram.isShown && (!state.diagram.follow || wanted !== null || filter !== '' || facts.kind === 'recorded');
+      isDiagramShown(state) && (!state.diagram.follow || wanted !== null || filter !== '' || facts.kind === 'recorded');
     const isCalm = this.#isQuiet(state) || this.#calmPaints >= calmPaintsBeforeCatchUp;
     const stoodAt = this.window.chosen ?? this.window.page(1).items[0] ?? null;
     const diagramNames = this.diagramNamesFor(configuration);

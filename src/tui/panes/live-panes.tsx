@@ -22,13 +22,14 @@ import {
 import type { HighlightedEvent, PaneOptions } from '../parts/list-pane.js';
 import { messageMatcher, messageFilterKey, paintMessages } from './message-pane.js';
 import { areSlotsShown, columnTitleRows, type ListedSlot, paintSlots, updateSlots } from './slot-pane.js';
-import { areChartsShown, focusedList, isDiagramFocused, type LivePane, type State } from '../state/state.js';
+import { areChartsShown, isDiagramFocused, type LivePane, type State, isDiagramShown } from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { type OverlaidRows, withOverlay } from '../parts/overlay.js';
 import type { PlayMove } from '../picture/play-picture.js';
 import { Row } from '../parts/rows.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
+import { shownPane } from '../state/view.js';
 
 /** The data behind the panes, and the scroll position of each pane. */
 export type LivePanes = {
@@ -70,7 +71,7 @@ export const createLivePanes = (
 export function updatePanes(panes: LivePanes, state: State, facts: RunFacts): void {
   panes.diagram.update(state, facts, wantsSmallDiagram(state, facts));
   if (areSlotsShown(state, facts)) updateSlots(panes.slots, state, facts);
-  if (!state.diagram.isShown) updateLogAndMessages(panes, state, facts);
+  if (!isDiagramShown(state)) updateLogAndMessages(panes, state, facts);
 }
 
 /** Updates log and messages, even if they are hidden. */
@@ -120,7 +121,7 @@ export function paintLivePanes(
   };
   if (layout.smallDiagramRows > 0) return diagram(layout.smallDiagramRows);
   if (livePanes.rows === 0) return [];
-  if (state.diagram.isShown) return diagram(livePanes.rows);
+  if (isDiagramShown(state)) return diagram(livePanes.rows);
   const besideNodes = (pane: readonly string[]): readonly string[] =>
     livePanes.nodeListColumns === 0
       ? pane
@@ -136,7 +137,7 @@ export function paintLivePanes(
     tab('3', 'Messages', 'messages'),
     ...(protocolScreenOf(facts).unavailableReasons.whyNoSlots === null ? [tab('4', 'Slots', 'slots')] : []),
   ];
-  const list = framed(columns - livePanes.nodeListColumns, state.focus !== 'nodes', (pane) => {
+  const list = framed(columns - livePanes.nodeListColumns, state.view.focus === 'pane', (pane) => {
     const options = { ...pane, tabs, highlightedEvent };
     const { eventLog, eventLogFold, olderLines, messages, messagesFold, olderMessages } = panes;
     if (shown === 'slots') return paintSlots({ ...options, window: panes.slots });
@@ -147,9 +148,17 @@ export function paintLivePanes(
   return besideNodes(list);
 }
 
+/** The list that is visible, or that the charts cover. */
 export function shownPaneOf(state: State, facts: RunFacts): LivePane {
-  if (state.diagram.isShown) return 'diagram';
-  return focusedList(state) === 'eventLog' && areSlotsShown(state, facts) ? 'slots' : focusedList(state);
+  const pane = shownPane(state.view);
+  switch (pane) {
+    case 'charts':
+      return 'eventLog';
+    case 'slots':
+      return areSlotsShown(state, facts) ? pane : 'eventLog';
+    default:
+      return pane;
+  }
 }
 
 /** Number of lines that PgUp and PgDn scroll in the pane. */

@@ -109,7 +109,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   return listPaneRows({
     name: 'Messages',
     tabs,
-    isFocused: state.focus === 'messages',
+    isFocused: state.view.focus === 'pane',
     parts: listTitleParts(view, { notes, hint }),
     countText: listCountText(view, facts),
     lines,

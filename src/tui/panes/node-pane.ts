@@ -25,8 +25,8 @@ export function nodePaneTitle(state: State, shown: 'picture' | 'table', isAlone:
   const tabs = nodeTabs(shown);
   return {
     tabs: isAlone ? [...tabs.slice(0, 2), { key: '2', name: 'Log', isShown: false }] : tabs,
-    parts: shown === state.nodeView ? [] : [{ text: 'no room for the picture', paint: warn }],
-    isFocused: state.focus === 'nodes',
+    parts: shown === state.view.nodes ? [] : [{ text: 'no room for the picture', paint: warn }],
+    isFocused: state.view.focus === 'nodes',
     width: state.columns,
   };
 }

@@ -101,7 +101,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
                 nameWidth={nameWidth}
                 width={isWhole ? width - 1 : cellWidth}
                 pointer={node.node === state.selected ? glyphs.pointer : ''}
-                isInverse={node.node === state.selected && state.focus === 'nodes'}
+                isInverse={node.node === state.selected && state.view.focus === 'nodes'}
               />
             );
           })}

@@ -23,6 +23,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
+import { shownPane } from '../state/view.js';
 
 /** Widths of the columns. The command takes the remaining width. */
 type SlotColumnWidths = {
@@ -63,7 +64,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
   return listPaneRows({
     name: 'Slots',
     tabs,
-    isFocused: state.focus === 'eventLog',
+    isFocused: state.view.focus === 'pane',
     parts: listTitleParts(view, {}),
     countText: listCountText(view, facts),
     headRows: head === 1 ? [columnTitlesRow(columns, width, facts)] : [],
@@ -167,7 +168,7 @@ function paintSlot(
     ? alignLeft(nodesText(view?.appliedBy ?? [], executorsOf(facts)), columns.nodesWidth)
     : '';
   const pointer = alignLeft(isChosen ? glyphs.pointer : '', pointerWidth);
-  if (isChosen && state.focus === 'eventLog') {
+  if (isChosen && state.view.focus === 'pane') {
     return inverse(alignLeft(`${pointer}${number}${ballotCell}${command}${accepted}${stateCell}${applied}`, width));
   }
   const isQuiet = word === 'hole' || (proposal?.value ?? view?.decision?.value) === noOp;
@@ -179,10 +180,10 @@ function paintSlot(
 }
 
 export const isSlotPaneFocused = (state: State, facts: RunFacts): boolean =>
-  state.focus === 'eventLog' && areSlotsShown(state, facts) && state.screen === 'run';
+  state.view.focus === 'pane' && areSlotsShown(state, facts) && state.screen === 'run';
 
 export const areSlotsShown = (state: State, facts: RunFacts): boolean =>
-  state.slots.isShown && !state.diagram.isShown && protocolScreenOf(facts).unavailableReasons.whyNoSlots === null;
+  shownPane(state.view) === 'slots' && protocolScreenOf(facts).unavailableReasons.whyNoSlots === null;
 
 /** A slot in the list of the slot view. Its id is its number. */
 export type ListedSlot = { readonly id: number };

@@ -59,11 +59,11 @@ export const withTimeLine = (rows: readonly string[], state: State, facts: RunFa
   paintTimeLine(state, facts),
 ];
 
-function paintTimeLine({ columns, focus }: State, { events, viewedEvent, kind, endReason }: RunFacts): string {
+function paintTimeLine({ columns, view }: State, { events, viewedEvent, kind, endReason }: RunFacts): string {
   const { cells, cellMs } = scaleOf(events.timeMarks, columns);
   const isPast = viewedEvent?.isPast === true && viewedEvent.event < events.total;
   const pointer = isPast ? Math.floor(events.timeMarks.runningTime.msAt(viewedEvent.atMs) / cellMs) : cells.length - 1;
-  const border = borderPaint({ isFocused: focus === 'nodes' });
+  const border = borderPaint({ isFocused: view.focus === 'nodes' });
   let line = '';
   let drawn = 0;
   const drawUpTo = (end: number): void => {

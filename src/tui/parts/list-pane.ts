@@ -7,10 +7,11 @@ import type { TraceRecord } from '../../schema/trace.js';
 import type { SentenceLevel } from '../../views/sentences/sentence.js';
 import { formatThousands } from '../../views/words/words.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
-import { filterOf, type ListPane, type State, typedFilter } from '../state/state.js';
+import { filterOf, type State, typedFilter } from '../state/state.js';
 import { type Glyphs, accent, dim, warn, bold, inverse } from '../terminal/look.js';
 import { alignLeft, shorten, truncate, widthOf, wrapText } from '../terminal/width.js';
 import { type FrameTab, frameTop, type TitlePart } from './frame.js';
+import type { ListPane } from '../state/view.js';
 import type { OlderItems } from '../state/whole-run.js';
 import type { ListWindow } from '../state/list-window.js';
 

@@ -1,6 +1,7 @@
 /** Highlights what a list's filter or search has matched. */
 import { parseTextFilter } from '../../views/words/text-filter.js';
-import { filterOf, type ListPane, type State } from '../state/state.js';
+import { filterOf, type State } from '../state/state.js';
+import type { ListPane } from '../state/view.js';
 import { inverse } from '../terminal/look.js';
 import { stylePattern } from '../terminal/width.js';
 

@@ -6,6 +6,7 @@ import { playSceneOf } from '../picture/play-picture.js';
 import type { RunFacts } from '../state/facts.js';
 import { isFollowingScenario } from '../state/play-selection.js';
 import { nextStepLines, type PlayMoment } from './play-story.js';
+import { isDiagramShown } from '../state/state.js';
 
 /** The heights of the panes include their frames. A pane of height 0 is hidden. */
 export type PlayLayout = {
@@ -34,13 +35,13 @@ export const arrangeInPane = (picture: Picture, columns: number, rows: number): 
 
 export function playLayoutOf(at: PlayMoment, facts: RunFacts): PlayLayout {
   const { state, playView, playState } = at;
-  const { columns, rows, diagram } = state;
+  const { columns, rows } = state;
   const room = rows - playHeaderRowsOf(state) - footerRowsFor(state);
   const hasTimers = playView.focus === 'timers';
   const storyColumns = !hasTimers ? columns : columns >= sideBySideColumnsMin ? columns - timerColumns : 0;
   const hidden = { pictureRows: 0, diagramRows: 0, lowerRows: 0, storyColumns, nextStepRows: 0 };
   const pictureRows = Math.min(pictureRowsOf(at), Math.max(frameRows, room - 3));
-  if (diagram.isShown && !hasTimers) {
+  if (isDiagramShown(state) && !hasTimers) {
     const isAlone = playView.focus === 'diagram' && rows < pictureAboveDiagramRowsMin;
     const rest = room - (isAlone ? 0 : pictureRows);
     const ahead = isFollowingScenario(playView, playState) ? nextStepLines(at, columns - 2).length : 0;
@@ -63,8 +64,8 @@ function storyRowsWanted({ state: { rows, tour, guide } }: PlayMoment): number {
 }
 
 function pictureRowsOf(at: PlayMoment): number {
-  const { columns, rows, diagram } = at.state;
-  const below = diagram.isShown && rows >= pictureAboveDiagramRowsMin ? rows >> 1 : storyRowsWanted(at);
+  const { columns, rows } = at.state;
+  const below = isDiagramShown(at.state) && rows >= pictureAboveDiagramRowsMin ? rows >> 1 : storyRowsWanted(at);
   const rowsMax = rows - playHeaderRowsOf(at.state) - 1 - below;
   return (arrangeInPane(playSceneOf(at.playState).picture, columns, rowsMax)?.height ?? 1) + frameRows;
 }

@@ -10,9 +10,12 @@ import {
   type Transition,
   transitionTo,
   withFooterNotice,
-  withoutDiagram,
-  withoutViewer,
+  withView,
+  withPane,
+  withoutPane,
+  withFocus,
 } from './state.js';
+import { initialView } from './view.js';
 import { withScreenSize } from './tour.js';
 
 /** Opens `guide` at its current step, on the picture. A lecture that goes on in another run keeps the chosen view. */
@@ -21,13 +24,8 @@ export function withGuide(before: State, guide: Guide): State {
   const event = guide.steps[guide.index]?.event ?? null;
   if (event === null) return state;
   const isContinued = guide.isLecture && guide.index > 0;
-  return { ...(isContinued ? state : onPicture(state)), atEvent: event, selected: null };
+  return { ...(isContinued ? state : withView(state, initialView)), atEvent: event, selected: null };
 }
-
-const onPicture = (state: State): State => ({ ...withoutViewer(withoutDiagram(state)), nodeView: 'picture' });
-
-/** Returns to the view from which the diagram was opened. */
-export const closeDiagram = (state: State): State => withoutDiagram({ ...state, focus: state.viewer ?? 'nodes' });
 
 /** The guide whose text stands under the picture of a run. */
 export const shownGuide = ({ screen, evidence, guide }: State): Guide | null =>
@@ -107,11 +105,7 @@ export function showEvidence(before: State, { verdict, events }: RunFacts, index
 
 /** Shows the diagram with only the events that prove a violation. */
 export const showProof = (state: State, facts: RunFacts, index: number): State =>
-  showEvidence(
-    { ...state, evidence: null, focus: 'eventLog', diagram: { ...state.diagram, isShown: true } },
-    facts,
-    index,
-  );
+  showEvidence({ ...withPane(state, 'diagram'), evidence: null }, facts, index);
 
 /** A run of up to this many events can be read from end to end. A shrunk run needs each of its steps to fail. */
 const shortRunEventsMax = 500;
@@ -144,4 +138,7 @@ export function openViolationOf(
   return { openViolation: isBefore ? null : (verdict.violations[evidence.index] ?? null) };
 }
 
-export const leaveEvidence = (state: State): State => ({ ...withoutDiagram(state), evidence: null, focus: 'nodes' });
+export const leaveEvidence = (state: State): State => ({
+  ...withFocus(withoutPane(state, 'diagram'), 'nodes'),
+  evidence: null,
+});

@@ -12,22 +12,21 @@ import { visibleFlights } from '../picture/network.js';
 import type { Selection } from '../picture/paint.js';
 import { nodeLabelIn, type RunFacts } from './facts.js';
 import type { Direction } from './list-window.js';
-import { type State, viewerOf } from './state.js';
+import { type State, withFocus } from './state.js';
+import { wantsPicture } from './view.js';
 
 /** The messages that wait for the user, in the order in which they were sent. */
 export const waitingMessages = (facts: RunFacts): readonly Flight[] =>
   visibleFlights(facts).filter(({ state }) => state === 'held' || (state === 'flying' && facts.cluster.isPaused));
 
 export function selectedMessage(state: State, facts: RunFacts): Flight | null {
-  const { selectedMessageKey, screen, focus, nodeView } = state;
-  if (selectedMessageKey === null || screen !== 'run' || focus !== 'nodes' || nodeView !== 'picture') return null;
-  if (viewerOf(state) !== null) return null;
+  const { selectedMessageKey, screen, view } = state;
+  if (selectedMessageKey === null || screen !== 'run' || view.focus !== 'nodes' || !wantsPicture(view)) return null;
   return waitingMessages(facts).find(({ key }) => messageKeyText(key) === selectedMessageKey) ?? null;
 }
 
 export const withSelectedMessage = (state: State, { key }: Flight): State => ({
-  ...state,
-  focus: 'nodes',
+  ...withFocus(state, 'nodes'),
   selected: key.from,
   selectedMessageKey: messageKeyText(key),
 });

@@ -4,7 +4,8 @@ import type { Direction } from './list-window.js';
 import type { PlayState } from '../../schema/playground.js';
 import type { HomeEntry, HomeTarget } from './menu.js';
 import type { RunFacts } from './facts.js';
-import type { State, Tour } from './state.js';
+import { type State, type Tour, withView } from './state.js';
+import { initialView } from './view.js';
 import { marks, type TourMark } from './tour-marks.js';
 import { challenges, defaultFilm, logTourSteps, type TourScreenState, type TourStep, tourSteps } from './tour-steps.js';
 
@@ -84,14 +85,7 @@ export function withTourStep(state: State, name: string | null, film = defaultFi
   }
   const tour = { step: step.name, isDone: false, offTrackReason: null, answer: '', film };
   // The tour's instructions assume the default layout, so restore it.
-  const fresh: State = {
-    ...state,
-    tour,
-    focus: 'nodes',
-    viewer: null,
-    slots: { ...state.slots, isShown: false },
-    diagram: { ...state.diagram, isShown: false },
-  };
+  const fresh = withView({ ...state, tour }, { ...initialView, nodes: state.view.nodes });
   return withScreenSize(fresh, state.columns, state.rows + state.tourRows);
 }
 

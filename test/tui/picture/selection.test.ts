@@ -76,7 +76,7 @@ test('the footer offers the keys of the message in place of those that they hide
 test('while a node is selected, the same keys keep their meaning', () => {
   expect(press(start, facts, 'x').commands).toMatchObject([{ request: { type: 'stop', node: 0 } }]);
   expect(press(start, facts, 'enter').state.overlay).toEqual({ type: 'node' });
-  expect(press(start, facts, '2').state.focus).toBe('eventLog');
+  expect(press(start, facts, '2').state.view.stack).toEqual(['eventLog']);
 });
 
 test('a message that only travels cannot be selected', async () => {

@@ -67,8 +67,7 @@ test('E moves the text to the last step, except in a lecture', () => {
 
 test('Esc returns to the picture of a lecture, and then says how to leave', () => {
   expect(press(opened, '5', 'esc', 'esc')).toMatchObject({
-    focus: 'nodes',
-    diagram: { isShown: false },
+    view: { stack: [], focus: 'nodes' },
     notice: { text: 'To leave the lecture, you must quit the program. Press q.' },
   });
 });
@@ -136,8 +135,8 @@ test.each(['forgets-promise', 'applies-over-holes', 'counts-votes-without-digest
     const events = proof?.evidence?.steps[0]?.evidence?.proof ?? [];
     const proven = events.map((event) => [...feed.timeline.recordsUntil(event)].at(-1));
     expect(proven.map((record) => record?.sequence)).toEqual(violation?.evidence.map(({ sequence }) => sequence));
-    expect(proof).toMatchObject({ atEvent: Math.max(...events), diagram: { isShown: true } });
-    expect(whole).toMatchObject({ evidence: null, atEvent: Math.max(...events), diagram: { isShown: false } });
+    expect(proof).toMatchObject({ atEvent: Math.max(...events), view: { stack: ['diagram'] } });
+    expect(whole).toMatchObject({ evidence: null, atEvent: Math.max(...events), view: { stack: [], focus: 'nodes' } });
   },
 );
 

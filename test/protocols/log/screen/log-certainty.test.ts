@@ -71,9 +71,7 @@ test('a slot that exists only in a snapshot is shown as decided, not as a hole',
   script.acts(r0, { type: 'snapshot', decree: slotOf(3), digest: 1, history: 2, installed: true });
   script.votes(r0, '1.0', 4, batch(1, 'put x 1'));
   const feed = feedOf(script.records);
-  expect(textOf(stateAt(80, 24, { slots: { isShown: true, follow: true }, focus: 'eventLog' }), feed)).toMatch(
-    / 2 .*snapshot r0 +decided/,
-  );
+  expect(textOf(stateAt(80, 24, { pane: 'slots' }), feed)).toMatch(/ 2 .*snapshot r0 +decided/);
   const { state } = press(stateAt(100, 30), factsOf(feed, { selectedSlot: 2 }), '4', 'enter');
   const page = currentPage(state, factsOf(feed));
   expect(page === null ? '' : plainPageText(page)).toMatch(

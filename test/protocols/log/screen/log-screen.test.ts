@@ -11,6 +11,7 @@ import { stylePattern } from '../../../../src/tui/terminal/width.js';
 import { b } from '../../../checker/trace-script.js';
 import { batch, c4, LogScript, r0, r1, r2, slotOf } from '../../../views/log-script.js';
 import { factsOf, feedOf, misfitsOf, press, screenOf, stateAt } from '../../../tui/scene.js';
+import { topPane } from '../../../../src/tui/state/view.js';
 
 const usualLoad = { type: 'load', operations: null, outstanding: 16, bytes: 64, readsPercent: 20 } as const;
 const whole = feedOf(LogScript.whole().records);
@@ -319,7 +320,7 @@ describe('a load', () => {
 test(':slot goes to a slot, and d is refused', () => {
   const typedSlot = typed(press(stateAt(100, 30), facts, ':').state, 'slot 3');
   const { state, commands } = press(typedSlot, facts, 'enter');
-  expect([state.slots.isShown, commands]).toEqual([
+  expect([topPane(state.view) === 'slots', commands]).toEqual([
     true,
     [{ type: 'scroll', pane: 'slots', scroll: { by: 'id', id: 3 } }],
   ]);
