@@ -57,7 +57,8 @@ export function createExpectation(sharedView?: ClusterView): ExpectationFold {
       if (left === undefined) return learned;
       return unmetExpectation(waitText([labelInView(view, left.node)], left), elapsedMs, withinMs);
     }
-    if (outcome === 'answered' && answers !== null) return answers.state(view, view.preset, elapsedMs, withinMs);
+    if ((outcome === 'answered' || outcome === 'available') && answers !== null)
+      return answers.state(view, view.preset, elapsedMs, withinMs);
     if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
     return decidedExpectationState(view, elapsedMs, withinMs);
   };

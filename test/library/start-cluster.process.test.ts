@@ -104,6 +104,7 @@ test('a call that cannot be carried out says why', async () => {
   await expect(cluster.slowDisk('r0', '500ms' as never)).rejects.toThrow('expected whole milliseconds from 0 to 60000');
   await expect(cluster.slowDisk('c1', 500)).rejects.toThrow('c1 is a client and keeps nothing on disk');
   await expect(cluster.partition()).rejects.toThrow('expected groups of nodes');
+  await expect(cluster.partition('all', 'others')).rejects.toThrow('No node is left');
   await expect(cluster.partition('r0', ['r0', 'c1'])).rejects.toThrow('r0 cannot be in two groups');
   const unanswered = cluster.client.submit('put a 1').catch((error: unknown) => error);
   await cluster.stop();

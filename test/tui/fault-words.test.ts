@@ -132,7 +132,7 @@ describe('an invalid fault command has an error message', () => {
       '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',
     ],
     ['hold promis a3 -> p0', 'There is no message type "promis"; did you mean promise?'],
-    ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 a3 | p1 a4 a5".'],
+    ['partition p0 a3', 'Separate two or more groups with |, as in "partition p0 | others".'],
     ['partition p0 a3 | a3 p1', 'a3 is in two groups, but a node can be in only one.'],
     [
       'crash a3',

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createJudge } from '../../checker/judge.js';
 import { type OwnedClusterSession, startCluster } from '../../cluster/live-session.js';
-import { findNamedNode, noSuchNodeText, parseNodes } from '../../faults/grammar/fault-grammar.js';
+import { findNamedNode, noSuchNodeText, parsePartitionGroups } from '../../faults/grammar/fault-grammar.js';
 import { workingLeaderOf } from '../../faults/grammar/leader.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { labelOf } from '../../paxos/configuration.js';
@@ -103,11 +103,9 @@ export class DrivenCluster implements ClusterCalls {
 
   /** A single group is cut off from all other nodes. No group heals the partition. */
   partition(namedGroups: readonly (readonly string[])[]): Promise<void> {
-    const groups = namedGroups.map((names) => {
-      const parsed = parseNodes(names, this.#nodes());
-      if (!parsed.ok) throw new TypeError(parsed.reason);
-      return parsed.value;
-    });
+    const parsed = parsePartitionGroups(namedGroups, this.#nodes());
+    if (!parsed.ok) throw new TypeError(parsed.reason);
+    const groups = parsed.value;
     const others = [...this.#view.nodes.keys()].filter((node) => !groups.flat().includes(node));
     const isIsolation = groups.length === 1 && others.length > 0;
     return this.#request({ type: 'partition', groups: isIsolation ? [...groups, others] : groups });

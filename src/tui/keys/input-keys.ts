@@ -357,7 +357,11 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
   if (known !== null) return known;
   const forms = commandUsage.filter((form) => form.split(' ')[0] === verb);
   if (forms.some((form) => /\b(?:NODE|FROM|TO)\b/.test(form)))
-    return [...nodesOf(facts).map(({ label }) => label), ...leaderCompletions(verb, facts)];
+    return [
+      ...nodesOf(facts).map(({ label }) => label),
+      ...leaderCompletions(verb, facts),
+      ...(verb === 'partition' ? ['others'] : []),
+    ];
   // Offer the keywords from the command's usage text. For example, offer "scenario" after "save".
   return words.length > 1 ? [] : forms.flatMap((form) => form.split(' ')[1]?.match(/\b[a-z]+\b/g) ?? []);
 }

@@ -195,7 +195,9 @@ export class IdleFaults {
     if (event === undefined || isPlainFault(event.action)) return;
     if (skipped !== undefined) {
       const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
-      this.#skipped.push({ fault, cause: 'skipped', hint: skipped.reason });
+      const isLeaderNamedTwice = leader !== undefined && skipped.command.startsWith('partition');
+      const advice = isLeaderNamedTwice ? '. To cut off whichever node leads, write "partition leader | others"' : '';
+      this.#skipped.push({ fault, cause: 'skipped', hint: skipped.reason + advice });
     } else if (leader !== undefined) this.#watchWithLeader(event, leader);
   }
 

@@ -28,6 +28,13 @@ test('a plan says what comes, and an idle cluster fast-forwards to it', async ()
   expect(demo.store.facts.clockSpeed).toBe(1);
 });
 
+test('a log that is to stay available ends, and names the replica that is cut off', async () => {
+  const plan = store('partition r2 | others', 'propose put A 1');
+  const demo = await watch(presetFile({ ...plan, expect: { outcome: 'available' } }));
+  await demo.untilEnd();
+  expect(demo.told()).toMatch(/^End 1 operation answered, while faults keep r2 behind/);
+});
+
 test.each([
   ['no work', store('kill r1'), /^This preset plans no request/],
   ['a load', store('load 1 c3'), /^A load goes on: \d+ answered/],

@@ -3,6 +3,8 @@
  * - every running client has an answer to each of its planned operations, and
  * - every running replica has applied all decided slots.
  *
+ * The expectation `available` leaves out the replicas that faults keep behind.
+ *
  * To check the clients, we just count their calls and answers. The trace levels `decisions` and `counters` show no more
  * about a client.
  */
@@ -18,9 +20,12 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { MessageKey } from '../../../paxos/node-runner.js';
 import { unmetExpectation } from '../../../checker/verdict/time-limit.js';
 import { takesTypedRequest } from '../../../schema/session.js';
+import { areCutOff, isUnderFault } from './kept-behind.js';
 
 /** `typed` requests come on top of the client's plan. A load that is started or stopped replaces that plan. */
 type OperationCounts = { invoked: number; answered: number; typed: number; hasPlan: boolean; incarnation: number };
+
+const availableHint = 'If that is intended, set expect.outcome to "available"';
 
 export class LogAnswerTracker {
   readonly #clients = new Map<NodeId, OperationCounts>();
@@ -46,10 +51,18 @@ export class LogAnswerTracker {
 
   state(view: ClusterView, preset: Preset, elapsedMs: number, withinMs: number): ExpectationState {
     const missing = this.#missingText(view, preset);
-    if (missing === null) return { state: 'held', text: this.#heldText(view, preset) };
-    const unmet = unmetExpectation(missing, elapsedMs, withinMs);
+    const behind = missing === null && this.#tellsSlots ? this.#behind(view) : [];
+    if (missing === null && behind.length === 0) return { state: 'held', text: this.#heldText(view, preset, []) };
+    const unmet = unmetExpectation(missing ?? this.#behindText(behind), elapsedMs, withinMs);
+    // A replica that is only slowed down may use all of the time.
+    const isKeptBehind =
+      behind.length > 0 &&
+      (areCutOff(behind, view) || (unmet.state === 'failed' && behind.every((each) => isUnderFault(each, view))));
+    if (isKeptBehind && preset.expect.outcome === 'available')
+      return { state: 'held', text: this.#heldText(view, preset, behind) };
+    const hinted = isKeptBehind ? { ...unmet, text: `${unmet.text}. ${availableHint}` } : unmet;
     const why = unmet.state === 'failed' ? this.#whyBehind(view, preset) : null;
-    return why === null ? unmet : { ...unmet, why };
+    return why === null ? hinted : { ...hinted, why };
   }
 
   /** Names the faults around the replicas that lag, if all clients have their answers. Otherwise returns null. */
@@ -128,6 +141,7 @@ export class LogAnswerTracker {
     });
   }
 
+  /** What both expectations wait for. */
   #missingText(view: ClusterView, preset: Preset): string | null {
     const open = this.#openClients(view, preset);
     const [first] = open;
@@ -144,9 +158,11 @@ export class LogAnswerTracker {
       const who = formatList(silent.map((node) => node.label));
       return `the checker is still waiting for a status report from ${who}`;
     }
+    return null;
+  }
+
+  #behindText(behind: readonly NodeView[]): string {
     const top = maxOf(this.#applied.values(), 0);
-    const behind = this.#behind(view);
-    if (behind.length === 0) return null;
     const who = formatList(behind.map((node) => node.label));
     return `${who} ${behind.length === 1 ? 'has' : 'have'} not yet applied the log up to slot ${top - 1}`;
   }
@@ -161,14 +177,17 @@ export class LogAnswerTracker {
     return heard.sequence < answer.step;
   }
 
-  #heldText(view: ClusterView, preset: Preset): string {
+  #heldText(view: ClusterView, preset: Preset, behind: readonly NodeView[]): string {
     const answered = preset.clients.reduce((sum, { node }) => sum + (this.#clients.get(node)?.answered ?? 0), 0);
+    const answers = `${formatQuantity(answered, 'operation')} answered`;
+    if (behind.length > 0)
+      return `${answers}, while faults keep ${formatList(behind.map(({ label }) => label))} behind`;
     const top = maxOf(this.#applied.values(), 0);
     const live = [...view.nodes.values()].filter((node) => node.roles.includes('replica') && isLive(view, node.node));
     const slots = this.#tellsSlots
       ? `, and all ${live.length} running replicas applied ${formatQuantity(top, 'slot')}`
       : '';
-    return `${formatQuantity(answered, 'operation')} answered${slots}`;
+    return answers + slots;
   }
 }
 

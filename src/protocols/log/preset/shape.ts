@@ -246,9 +246,10 @@ export const logShape = sectionShape({
       sectionShape({
         outcome: v.optional(
           describe(
-            oneOfShape(['answered']),
+            oneOfShape(['answered', 'available']),
             'The expected outcome of the run. "answered" means that the clients have a reply to every operation, ' +
-              'and all running replicas have executed the same slots.',
+              'and all running replicas have executed the same slots. With "available", replicas that faults keep ' +
+              'behind are named, but do not fail the run.',
           ),
           'answered',
         ),

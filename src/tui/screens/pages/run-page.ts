@@ -115,6 +115,7 @@ const expectedOutcomeTexts = {
   decided: 'a value is decided',
   undecided: 'nothing is decided',
   answered: 'every request is answered',
+  available: 'every request is answered, even if faults keep replicas behind,',
   learned: 'every value is learned',
 };
 
