@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { createRunSaver } from '../../src/cli/dashboard/run-saver.js';
+import { listLocalFiles } from '../../src/cli/dashboard/saved-files.js';
 import { singleEffectRules } from '../../src/faults/grammar/fault.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import { allNodes, labelOf } from '../../src/paxos/configuration.js';
@@ -316,6 +317,17 @@ describe('a saved preset', { tags: 'slow' }, () => {
     }
     await expectRepeated(player);
   });
+});
+
+test('a name gets the extension by which the home screen finds it, and the copy still finds its schema', async () => {
+  const { enter, trySave, folder } = await playSettled('replicas');
+  await enter(':partition leader c3 | others');
+  await trySave('story');
+  expect(await listLocalFiles(folder)).toMatchObject([{ name: './story.yaml' }]);
+  const text = readFileSync(path.join(folder, 'story.yaml'), 'utf8');
+  expect(text).toContain('partition r0 c3 | r1 r2 c4');
+  const schema = /\$schema=(.+)/.exec(text)?.[1] ?? '';
+  expect(path.resolve(folder, schema)).toBe(path.resolve('schemas/preset.schema.json'));
 });
 
 describe('the notice', () => {

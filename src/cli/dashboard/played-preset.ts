@@ -5,7 +5,7 @@ import { type Document, isSeq, parseDocument } from 'yaml';
 import { getOrAdd } from '../../collections/update.js';
 import type { PaceName } from '../../faults/pace.js';
 import { labelOf } from '../../paxos/configuration.js';
-import { recogniseFile } from '../../preset/foreign/file-kind.js';
+import { hasPresetExtension, recogniseFile } from '../../preset/foreign/file-kind.js';
 import { loadPreset, presetForMissingScript, presetNames } from '../../preset/load.js';
 import { applyOverrides } from '../../preset/overrides.js';
 import { durationMaxMs } from '../../preset/shapes/quantities.js';
@@ -90,9 +90,11 @@ export async function savePlayedPreset(
   const text = document.toString({ lineWidth: 0 });
   if (isProtocolFile(fileName) || recogniseFile(fileName, text).kind !== 'yaml')
     return notSaved(`"${fileName}" would not open as a preset. Choose a name that ends in .yaml.`);
-  const file = installation.savePlace(fileName);
+  // The home screen finds presets by their extension.
+  const file = installation.savePlace(hasPresetExtension(fileName) ? fileName : `${fileName}.yaml`);
+  const copy = withMovedSchema(text, { source, target: putInAddress === undefined ? file.location : null });
   const count = formatQuantity(played.keptCount, 'action');
-  const saved = finishFile(file, text, count);
+  const saved = finishFile(file, copy, count);
   if (!saved.isSaved) return saved;
   if (putInAddress === undefined) {
     const shellCommand = commandOf(file, preset, openedTarget.isSimulated);
@@ -109,6 +111,18 @@ export async function savePlayedPreset(
       ? "This page's address is now a link that plays the run."
       : `${problem}; run the file in a terminal with "paxos-tui FILE --sim".`;
   return { isSaved: true, text: `${saved.text} ${link}${leftOut}` };
+}
+
+/** Keeps a relative path to the editor's schema valid in a copy. A download has no known place, and loses that line. */
+function withMovedSchema(
+  text: string,
+  { source, target }: { readonly source: string; readonly target: string | null },
+): string {
+  return text.replace(/^(# *yaml-language-server: *\$schema=)(.+)\n/m, (line, start: string, schema: string) => {
+    if (path.isAbsolute(schema) || schema.includes('://')) return line;
+    if (target === null) return '';
+    return `${start}${path.relative(path.dirname(target), path.resolve(path.dirname(source), schema))}\n`;
+  });
 }
 
 function playedEntriesOf(
