@@ -57,6 +57,9 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
 
   const [mistake] = [...document.errors, ...document.warnings];
   if (mistake !== undefined) {
+    const comment = commentBeforeBrace(text, document);
+    if (comment !== null)
+      return refuse(comment, '"#" begins a comment, which hides the closing }. Put the whole value in single quotes');
     const line = text.split('\n')[lineAt(mistake.pos[0]) - 1] ?? '';
     return refuse(
       mistake.pos[0],
@@ -98,6 +101,20 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
       locationOf: (path) => `${file}:${lineAt(offsetOfPath(document.contents, path))}`,
     },
   };
+}
+
+/** Returns the offset of a value between braces that a comment cuts short, as in `{ do: propose #1 }`, or null. */
+function commentBeforeBrace(text: string, document: Document.Parsed): number | null {
+  let offset: number | null = null;
+  visit(document, {
+    Scalar: (_, { range }, path) => {
+      const isInBraces = path.some((parent) => isMap(parent) && parent.flow === true);
+      if (!isInBraces || range == null || !/^[ \t]+#.*\}/.test(text.slice(range[1]))) return undefined;
+      offset = range[0];
+      return visit.BREAK;
+    },
+  });
+  return offset;
 }
 
 function duplicateKeyIn(document: Document.Parsed): Scalar | null {
@@ -180,9 +197,11 @@ function firstLine(message: string): string {
   return line.replace(/[.:]$/, '');
 }
 
-/** Rewords the YAML parser's message about an unclosed bracket, which is full of the parser's own terms. */
+/** Rewords the YAML parser's messages about brackets, which are full of the parser's own terms. */
 const plainYamlMessage = (message: string): string =>
-  message.replace(
-    /^Flow (?:sequence|map) .*end with a (.)$/,
-    'a closing $1 is missing, or a line is not indented enough',
-  );
+  message
+    .replace(/^Flow (?:sequence|map) .*end with a (.)$/, 'a closing $1 is missing, or a line is not indented enough')
+    .replace(
+      /^(?:Block collections are not allowed within flow collections|Unexpected flow-(?:seq|map)-start at node end)$/,
+      'between braces, put a comma before each key, and put a value with a colon or a bracket in single quotes',
+    );

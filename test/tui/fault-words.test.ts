@@ -126,7 +126,7 @@ describe('an invalid fault command has an error message', () => {
     ['burst 5% leave', 'The number after "leave" must be from 0 to 100%, such as 20% or 0.2.'],
     ['delay 120-80ms', 'Write a delay as 100ms or 80-120ms; the longest allowed is 60000ms.'],
     ['delay soon', 'Write a delay as 100ms or 80-120ms; the longest allowed is 60000ms.'],
-    ['cut', 'Cut what? Write "cut p0 -> a3", or "cut a4".'],
+    ['cut', 'Cut what? Write "cut FROM -> TO", or "cut NODE".'],
     [
       'cut p0 -> a3 of promise',
       '"cut" stops messages of all types. To stop only one type, write "loss 100% FROM -> TO of TYPE".',

@@ -10,9 +10,11 @@ import { requestRejected } from '../../schema/session.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 import { allLinks, type Fault } from './fault.js';
 import {
+  findNamedNode,
   linksText,
   type NamedNodes,
   nodesText,
+  noSuchNodeText,
   parsedValue,
   parseOneNode,
   parseProcessGroup,
@@ -86,7 +88,11 @@ export function parseProcessAction(words: readonly string[], names: NamedNodes):
   // The user may have mistyped a planned crash. Leave the command to `parseFaultAction`, whose error lists the crash
   // points. "crash a2 written" is no typo: it is a scenario command, and the next line rejects it.
   if (!command.ok && words[0] === 'crash' && words[2] !== 'written') return null;
-  if (!command.ok) return requestRejected(asSentence(command.reason));
+  if (!command.ok) {
+    const [, name] = words;
+    const isStranger = name !== undefined && findNamedNode(names, name) === undefined;
+    return requestRejected(isStranger ? noSuchNodeText(name, names) : asSentence(command.reason));
+  }
   const { action, name } = command.value;
   const found = parseOneNode(action, [name], names);
   if (!found.ok) return found;

@@ -9,12 +9,12 @@ import type { PlannedAction, Preset, TimedAction } from '../../schema/preset.js'
 import { requestRejected, typedRequestId } from '../../schema/session.js';
 import type { WorkRequest } from '../../schema/work-request.js';
 import type { ReadProposal } from '../../views/protocol-view.js';
-import { didYouMean } from '../../views/words/nearest.js';
 import { actionCommandText, type CommandScene, parsePlannedActions, plannedVerbs } from './fault-command.js';
 import { namedNodesIn, parsedValue, type ParseResult } from './fault-grammar.js';
 import { namesLeader, possibleLeadersIn, problemOfLeader, withLeader } from './leader.js';
 import { loadCommandText, parseLoadRequests } from './load-command.js';
 import { isActiveFault, problemOfNodeFault } from './node-fault-kinds.js';
+import { planAdvice } from './plan-advice.js';
 
 export type PlannedCluster = Pick<Preset, 'configuration' | 'storage' | 'trace'>;
 
@@ -22,6 +22,7 @@ export type PlannedCluster = Pick<Preset, 'configuration' | 'storage' | 'trace'>
 type TimedCommand = { readonly command: string; readonly client: NodeId | null };
 
 const requestVerbs: readonly string[] = ['propose', 'next', 'load', 'members'];
+const timedVerbs = (): readonly string[] => [...plannedVerbs, ...requestVerbs];
 
 export const commandSceneOf = (configuration: ClusterLayout): CommandScene => ({
   names: namedNodesIn(configuration),
@@ -31,13 +32,35 @@ export const commandSceneOf = (configuration: ClusterLayout): CommandScene => ({
 
 /** Refuses what the prompt would refuse at any time. */
 export function parseTimedCommand(timed: TimedCommand, cluster: PlannedCluster): ParseResult<readonly TimedAction[]> {
+  const parsed = parseWithoutAdvice(timed, cluster);
+  if (parsed.ok) return parsed;
+  const { configuration } = cluster;
+  const advice = planAdvice(timed.command, {
+    verbs: timedVerbs(),
+    hasOperations: configuration.log !== undefined && configuration.log.app !== 'custom',
+    parse: (command) => parseWithoutAdvice({ ...timed, command }, cluster),
+    textOf: (action) => timedCommandOf(action, configuration).command,
+  });
+  return requestRejected(advice ?? reasonNamingLeader(timed.command, cluster) ?? parsed.reason);
+}
+
+/** Explains a mistyped fault as if "leader" were a node, so that the word is quoted as typed, and listed as a name. */
+function reasonNamingLeader(command: string, cluster: PlannedCluster): string | null {
+  const [verb] = splitAtVerb(command);
+  const ofLeader = `${verb} leader`;
+  const takesLeader = namesLeader(ofLeader, cluster.configuration) && problemOfLeader(ofLeader, cluster) === null;
+  if (!takesLeader || verb === 'members' || verb === 'heal') return null;
+  const scene = commandSceneOf(cluster.configuration);
+  const candidate = scene.names.find(({ roles }) => roles.includes('replica') || roles.includes('proposer'));
+  if (candidate === undefined) return null;
+  const parsed = parsePlannedActions(command, { ...scene, names: [...scene.names, { ...candidate, label: 'leader' }] });
+  return parsed.ok ? null : parsed.reason;
+}
+
+function parseWithoutAdvice(timed: TimedCommand, cluster: PlannedCluster): ParseResult<readonly TimedAction[]> {
   const { command, client } = timed;
   const [verb, rest] = splitAtVerb(command);
-  const verbs = [...plannedVerbs, ...requestVerbs];
-  if (!verbs.includes(verb)) {
-    const hint = didYouMean(verb, verbs) || `. It must begin with one of: ${verbs.join(', ')}.`;
-    return requestRejected(`"${verb}" is not a fault or a request${hint}`);
-  }
+  if (!timedVerbs().includes(verb)) return requestRejected(`"${verb}" is not a fault or a request.`);
   if (client !== null && !requestVerbs.includes(verb))
     return requestRejected(`"${verb}" takes no "client": only propose, next decree, load and members do.`);
   if (verb === 'heal' && rest.trim() === 'all') return parsedValue([{ type: 'heal-all' }]);

@@ -229,9 +229,7 @@ const actionFieldShapes = (protocol: Protocol) => ({
   hold: commandShape('promise', 'Holds these messages back. Use "nothing" to end that.'),
   release: commandShape('all', 'Delivers the messages that are held back.'),
   partition: v.optional(partitionShape(protocol, 'Splits the network: messages between groups are lost.')),
-  heal: v.optional(
-    describe(v.literal(true, expectedMessage('true')), 'Ends the partition. "do: heal" ends all network faults.'),
-  ),
+  heal: v.optional(describe(v.literal(true, healMessage), 'Ends the partition. "do: heal" ends all network faults.')),
   cut: v.optional(linkShape(protocol, 'Cuts a link in one direction, or all links of a node.')),
   mend: v.optional(linkShape(protocol, 'Repairs a cut link.')),
   ...nodeFaultShapes(protocol),
@@ -262,15 +260,30 @@ const actionKeys = Object.keys(actionFieldShapes('decrees')) as readonly ActionK
 export const actionKeysOf = (fault: { readonly [Key in ActionKey]?: unknown }): readonly ActionKey[] =>
   actionKeys.filter((key) => fault[key] !== undefined && (key !== 'wipe' || typeof fault.wipe !== 'boolean'));
 
+function entryKeyAdvice(key: string, value: unknown): string | null {
+  if (value === null) return 'between braces, a comma ends a command, so put the whole command in single quotes';
+  if (['for', 'until', 'duration'].includes(key))
+    return 'an entry has no duration, so remove this key, and plan the end in a later entry, such as "do: heal all"';
+  if (!['propose', 'next', 'next decree', 'load', 'members'].includes(key)) return null;
+  return typeof value === 'object' ? 'a request is one line of text after "do:"' : `write "do: ${key} ${value}"`;
+}
+
+function healMessage({ input }: { readonly input: unknown }): string {
+  return `expected true, found ${quote(input)}. To end every fault, and not only the partition, write "do: heal all"`;
+}
+
 export function plannedFaultShape(protocol: Protocol) {
   const node = examplesOf(protocol).to;
   return v.pipe(
-    sectionShape({
-      at: durationShape(`When the fault happens, counted from the moment all nodes are ready. ${slowedDownNote}`),
-      ...actionFieldShapes(protocol),
-      node: v.optional(nodesShape('Use together with "loss": only messages to and from this node are affected.')),
-      client: v.optional(wordsShape("a client's name, such as c3", 'The client that sends the request of "do".')),
-    }),
+    sectionShape(
+      {
+        at: durationShape(`When the fault happens, counted from the moment all nodes are ready. ${slowedDownNote}`),
+        ...actionFieldShapes(protocol),
+        node: v.optional(nodesShape('Use together with "loss": only messages to and from this node are affected.')),
+        client: v.optional(wordsShape("a client's name, such as c3", 'The client that sends the request of "do".')),
+      },
+      entryKeyAdvice,
+    ),
     v.check(
       (fault) => fault.client === undefined || fault.do !== undefined,
       '"client" works only together with a request, such as "do: propose 99"',

@@ -131,8 +131,14 @@ const keyMistakes = new WeakMap<v.BaseIssue<unknown>, KeyMistake>();
 
 export const keyMistakeOf = (issue: v.BaseIssue<unknown>): KeyMistake | null => keyMistakes.get(issue) ?? null;
 
-/** A schema for a mapping. Unknown keys are errors. If a key is missing, the error describes the expected value. */
-export function sectionShape<const Entries extends v.ObjectEntries>(entries: Entries) {
+/**
+ * A schema for a mapping. Unknown keys are errors, which `adviceFor` may explain. If a key is missing, the error
+ * describes the expected value.
+ */
+export function sectionShape<const Entries extends v.ObjectEntries>(
+  entries: Entries,
+  adviceFor?: (key: string, value: unknown) => string | null,
+) {
   const names = Object.keys(entries);
   return v.strictObject(entries, (issue) => {
     const mapping = `expected "key: value" pairs (the keys are ${names.join(', ')})`;
@@ -140,6 +146,8 @@ export function sectionShape<const Entries extends v.ObjectEntries>(entries: Ent
     if (Array.isArray(last?.input)) return mapping + foundText(last.input);
     const key = String(last?.key ?? '');
     if (issue.expected === 'never') {
+      const advice = adviceFor?.(key, last?.value) ?? null;
+      if (advice !== null) return `unknown key; ${advice}`;
       const section = names.find((name) => hasKey(entries[name], key));
       if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
       const meant = nearestName(key, names, Math.round(key.length / 3));

@@ -86,8 +86,8 @@ test.each([
   ],
   [
     'mend',
-    'Mend what? Write "mend p0 -> a3", or "mend a4".',
-    'Mend what? Write "mend p0 -> a3", or "mend a4"',
+    'Mend what? Write "mend FROM -> TO", or "mend NODE".',
+    'Mend what? Write "mend FROM -> TO", or "mend NODE"',
     invalidStep,
   ],
   ['spare', 'Which node? Write "spare p0".', 'Which node? Write "spare p0"', invalidStep],

@@ -57,7 +57,13 @@ function operationProblem(operation: string, app: AppName): string | null {
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 function membershipChangeProblem(operation: string, settings: LogSettings, members: readonly NodeId[]): string | null {
-  const parsed = parseMembershipChange(operation);
+  const [, verb, first, second] = /\b(add|remove)\s+(r?\d+)[\s,]+(r?\d+)/.exec(operation) ?? [];
+  if (verb !== undefined) {
+    const limit = verb === 'remove' ? ' At least one member must stay.' : '';
+    return `Repeat "${verb}" for each replica, as in "members ${verb} ${first} ${verb} ${second}".${limit}`;
+  }
+  // `withNodeNumbers` leaves the names in an invalid command, but they are not its mistake.
+  const parsed = parseMembershipChange(operation.replace(/\b(add|remove)\s+r(?=\d)/g, '$1 '));
   if (!parsed.ok) return `${capitalized(plainMembershipProblem(parsed.reason))}.`;
   const { add, remove } = parsed.change;
   const replicaNames = (nodes: readonly number[]): string => nodes.map((node) => `r${node}`).join(', ');

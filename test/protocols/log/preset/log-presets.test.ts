@@ -213,7 +213,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'a fault of an unknown node',
     { f: 1, clients: [{}], faults: [{ at: '1s', kill: 4 }] },
-    'faults[0].kill: there is no node 4. Valid names: r0 to r2, c3, replicas, clients',
+    'faults[0].kill: there is no node 4. Valid names: r0 to r2, c3, leader, replicas, clients',
   ],
   [
     'too few ports',
