@@ -208,7 +208,7 @@ const refusals: readonly [what: string, data: object, reason: string][] = [
   [
     'an outcome of single decrees',
     { f: 1, expect: { outcome: 'decided', within: '1s' } },
-    'expect.outcome: expected one of answered, found "decided"',
+    'expect.outcome: expected one of answered, available, found "decided"',
   ],
   [
     'a fault of an unknown node',
