@@ -247,9 +247,8 @@ export const logShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['answered', 'available']),
-            'The expected outcome of the run. "answered" means that the clients have a reply to every operation, ' +
-              'and all running replicas have executed the same slots. With "available", replicas that faults keep ' +
-              'behind are named, but do not fail the run.',
+            '"answered" means that every operation is answered, and all running replicas have executed the same slots. ' +
+              'With "available", replicas that faults keep behind are named, but fail nothing.',
           ),
           'answered',
         ),
