@@ -1,8 +1,8 @@
-/** How a sentence of the event log names values: one by its text, and several by their number. */
+/** How a sentence of the event log names values: one by its text, and several by their number or in a list. */
 import { createCommandPosition, moveToNextCommand, noOp } from '../../paxos/encoding/command.js';
-import type { Text } from '../../paxos/encoding/value-bytes.js';
+import type { Stored, Text } from '../../paxos/encoding/value-bytes.js';
 import { shortOperation } from '../words/log-words.js';
-import { formatCount, quotedUnlessNumber } from '../words/words.js';
+import { formatCount, formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { type Contents, entriesOf } from './contents.js';
 import type { LogPhrase, ValueStage } from './sentence.js';
 
@@ -26,6 +26,23 @@ export function summaryOf(contents: Contents): Summary {
   const short = isBytes ? shortOperation(whole) : commandText(whole);
   const value = quotedUnlessNumber(short);
   return short === whole ? { value } : { value, whole: quotedUnlessNumber(whole), contents };
+}
+
+/** A list of this length fills a row of a wide terminal. A narrower pane wraps it, or cuts it. */
+const listLengthMax = 100;
+
+/** Names the first values, and counts the rest, as in "57, 12, 9 and 40 more". */
+export function listOf(values: readonly Stored[], stage: ValueStage): LogPhrase {
+  const parts: LogPhrase[number][] = [];
+  let length = 0;
+  for (const [index, stored] of values.entries()) {
+    const { value, whole } = summaryOf({ values: [stored], isBytes: true });
+    const comma = index === 0 ? '' : ', ';
+    length += comma.length + value.length;
+    if (index > 0 && length > listLengthMax) return [...parts, ` and ${formatThousands(values.length - index)} more`];
+    parts.push(comma, { value, whole, stage });
+  }
+  return parts;
 }
 
 function commandCountOf(batch: string): number | null {

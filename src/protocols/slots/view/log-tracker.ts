@@ -18,6 +18,7 @@ import { ClientSessions } from '../../../views/trace/slots.js';
 import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.js';
 import { type DiskEvent, readDisk } from '../../../views/trace/step-events.js';
 import { ClientRequests } from './client-requests.js';
+import { Leadership } from './leadership.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { RequestAccount } from '../../../views/requests/account.js';
@@ -44,6 +45,7 @@ const summariesMax = 32;
 export class LogTracker {
   private sessions = new ClientSessions();
   private readonly votes = new Map<NodeId, LeaderVotes>();
+  private readonly leaderships = new Map<NodeId, Leadership>();
   readonly requests = new ClientRequests();
   private readonly account = new RequestAccount();
   private requestEvents: readonly RequestEvent[] = [];
@@ -113,16 +115,23 @@ export class LogTracker {
   }
 
   /**
-   * Removes the votes for decided slots. Call this after the event log has described the step, since the description
-   * names the voters.
+   * Removes the votes for decided slots, and the replies that a leader has checked. Call this after the event log has
+   * described the step, since the description needs them.
    */
-  forgetCompletedWork({ node, effects }: StepRecord): void {
+  forgetCompletedWork(record: StepRecord): void {
+    const { node, effects } = record;
+    this.leadershipOf(node).fold(record);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
       if (effect.type !== 'snapshot') continue;
       const waiting = this.unexecutedSlotsOf(node);
       for (const slot of waiting.keys()) if (slot < effect.decree) waiting.delete(slot);
     }
+  }
+
+  /** What the node had seen before the step that is being described. */
+  leadershipOf(node: NodeId): Leadership {
+    return getOrAdd(this.leaderships, node, () => new Leadership());
   }
 
   clientOf(session: number): NodeId | null {
@@ -192,6 +201,7 @@ export class LogTracker {
 
   #restart(node: NodeId, recovered: readonly DiskEvent[]): void {
     this.votes.delete(node);
+    this.leaderships.delete(node);
     this.unexecutedSlots.delete(node);
     this.votedBallots.delete(node);
     const votes = recovered.filter((event) => event.type === 'accepted');

@@ -19,8 +19,11 @@ const rows: readonly (readonly [string, string, string?])[] = [
   ['a-new-leader-fills-holes-with-no-ops', 'decides no-ops for slots 0-1', 'and 1 more'],
   ['a-promise-in-parts-counts-when-it-is-complete', 'slots 0-2 for 3 commands. The promise is sent in 2 parts'],
   ['a-leader-proposes-nothing-in-compacted-slots', 'reports that it has deleted the slots below 2', 'below 0, which'],
-  ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader'],
-  ['a-leader-without-a-quorum-steps-down', 'p1 steps down as leader', 'a2 steps down'],
+  ['a-leader-steps-down-if-a-snapshot-covers-its-proposals', 'r0 steps down as leader: a snapshot covers its open'],
+  ['a-leader-without-votes-gives-way', 'r0 steps down as leader: too few votes arrive for slot 0'],
+  ['a-leader-needs-promises-from-the-current-members', 'steps down as leader: no promise from'],
+  ['decisions-excuse-one-check-without-replies', 'r0 steps down as leader: no answer from r1 and r2, so no quorum'],
+  ['a-leader-without-a-quorum-steps-down', 'p1 steps down as leader: too few acceptors answer it', 'a2 steps down'],
   [
     'a-leader-resumes-if-nobody-else-can-win',
     'leads again with its old ballot',
