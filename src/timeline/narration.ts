@@ -15,7 +15,7 @@ import type { NodeId } from '../paxos/ballot.js';
 /** A text that is told at an event. `number` counts the captions from 1, and is 0 for what the preset teaches. */
 export type Remark = { readonly number: number; readonly text: string; readonly event: number; readonly atMs: number };
 
-/** The preset has had its outcome, or a user has changed the run before that. Nothing is told afterwards. */
+/** The preset has had its outcome, or a user has changed the run. No caption is told afterwards. */
 export type Ending =
   | { readonly type: 'outcome'; readonly event: number; readonly text: string; readonly missed: Caption | null }
   | { readonly type: 'changed'; readonly event: number };
@@ -29,7 +29,8 @@ export class Narration {
   readonly teaches: string | null;
   /** What was told so far, in order. */
   readonly remarks: Remark[] = [];
-  ending: Ending | null = null;
+  /** A user's change can follow the outcome, whose sentence may be untrue from then on. Nothing follows a change. */
+  readonly endings: Ending[] = [];
   /** The outcome without a time limit; null until the plan is over. */
   outcome: ExpectationState | null = null;
   readonly #plansWork: boolean;
@@ -46,6 +47,7 @@ export class Narration {
   readonly #stoppingNodes = new Set<NodeId>();
   /** The timestamp of the newest due entry or event of a process. */
   #changedAtMs = 0;
+  #advancedToMs = 0;
   #event = 0;
   #hasStarted = false;
   #isRunOver = false;
@@ -62,6 +64,10 @@ export class Narration {
     this.#expectation = createExpectation(cluster);
     this.#facts = new FactReader(preset.configuration);
     this.#awaited = this.captions.map(({ when }) => parseFactPattern(when));
+  }
+
+  get ending(): Ending | null {
+    return this.endings.at(-1) ?? null;
   }
 
   get awaitsCaption(): boolean {
@@ -84,8 +90,13 @@ export class Narration {
     return Math.max(0, this.#clock.toPresetMs(atMs));
   }
 
+  /** Takes a record before `cluster` does. A replay comes in large batches, and the end may lie within one. */
+  approach({ atMs }: TraceRecord): void {
+    if (this.#plan.isOver && atMs >= this.#advancedToMs + settleMs) this.advanceTo(atMs);
+  }
+
   fold(record: TraceRecord): void {
-    if (this.#isRunOver || (this.ending !== null && this.#plan.isOver)) return;
+    if (this.#isRunOver || (this.ending?.type === 'changed' && this.#plan.isOver)) return;
     this.#event++;
     if (record.kind === 'end' || isShutdown(record)) {
       this.advanceTo(record.atMs, { isSettled: true });
@@ -96,8 +107,8 @@ export class Narration {
     this.#plan.fold(record);
     if (record.kind === 'process' || this.#plan.dueCount > this.#dueEvents.length) this.#changedAtMs = record.atMs;
     this.#takeDueEntries();
-    if (this.ending !== null) return;
     if (!this.#changes.accountsFor(record)) this.noteChangeByUser();
+    if (this.ending !== null) return;
     this.#expectation.fold(record);
     if (record.kind === 'process' && record.event.type === 'ending') this.#stoppingNodes.add(record.subject);
     else if (record.kind === 'process' && record.event.type === 'exited') this.#stoppingNodes.delete(record.subject);
@@ -105,7 +116,7 @@ export class Narration {
   }
 
   noteChangeByUser(): void {
-    this.ending ??= { type: 'changed', event: this.#event };
+    if (this.ending?.type !== 'changed') this.endings.push({ type: 'changed', event: this.#event });
   }
 
   /**
@@ -114,6 +125,7 @@ export class Narration {
    */
   advanceTo(atMs: number, { isSettled } = { isSettled: false }): void {
     if (this.#isRunOver) return;
+    this.#advancedToMs = atMs;
     this.#plan.advanceTo(atMs);
     this.#takeDueEntries();
     if (this.ending !== null || !this.#plansWork || !this.#hasStarted || !this.#plan.isOver) return;
@@ -123,7 +135,7 @@ export class Narration {
     const isAtWork = this.preset.expect.outcome !== 'undecided' && hasLoad(this.cluster);
     if (this.outcome.state !== 'held' || isAtWork || this.#stoppingNodes.size > 0 || this.#isAnyNodeStarting()) return;
     const missed = this.captions[this.captions.length - this.#awaited.length] ?? null;
-    this.ending = { type: 'outcome', event: this.#event, text: this.outcome.text, missed };
+    this.endings.push({ type: 'outcome', event: this.#event, text: this.outcome.text, missed });
   }
 
   #foldClock(record: TraceRecord): void {

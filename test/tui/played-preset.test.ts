@@ -390,3 +390,11 @@ describe('files', () => {
     await expectRefusal(player, 'a.yaml', 'edited.yaml:1');
   });
 });
+
+test('a saved demo has its plan, but no captions', async () => {
+  const { preset, enter, save } = await play('adopt');
+  await enter(':kill a3');
+  const saved = await presetWith((await save()).file, []);
+  expect(preset.narration?.captions[0]).toBeDefined();
+  expect([saved.narration?.captions, saved.events.length]).toEqual([[], preset.events.length + 1]);
+});

@@ -300,6 +300,15 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(screen).toContain('decree 2');
   });
 
+  test('a demo waits at its captions, and its saved link shows the plan instead', async () => {
+    await page.load('#adopt --seed 1', /Demo .*\n PAUSED/);
+    await page.see(/ 1\/\d .*\n PAUSED/);
+    await page.enter(':', 'kill a3');
+    await download('save preset', 'demo.yaml');
+    await page.see('is now a link');
+    await page.load(String(await browser.evaluate('location.hash')), 'Next: kill a3');
+  });
+
   test('a run that is too long for a link says so, and is saved as a file only', async () => {
     await page.load('#run --pace full', 'DECIDED');
     const address = await browser.evaluate('location.hash');

@@ -21,10 +21,8 @@ const shownEventOf = ({ viewedEvent, events }: RunFacts): number => viewedEvent?
 export const remarksSoFar = (facts: NarratedFacts): readonly Remark[] =>
   facts.narration.remarks.filter(({ event }) => event <= shownEventOf(facts));
 
-export function endingSoFar(facts: NarratedFacts): Ending | null {
-  const { ending } = facts.narration;
-  return ending !== null && ending.event <= shownEventOf(facts) ? ending : null;
-}
+export const endingSoFar = (facts: NarratedFacts): Ending | null =>
+  facts.narration.endings.findLast(({ event }) => event <= shownEventOf(facts)) ?? null;
 
 /** The remark to be read now. If the run does not wait for one, it stays for its reading time, or until the next. */
 export function currentRemark(state: State, facts: NarratedFacts): Pick<Remark, 'number' | 'text'> | null {

@@ -75,6 +75,37 @@ test('Z keeps the event until the next Z, also while the user looks around', asy
   expect(isStopped()).toBe(true);
 });
 
+test.each([
+  ['a change of pace', ['+']],
+  ['an export', [...':export svg a.svg', 'enter']],
+])('a kept caption outlasts %s', async (_, keys) => {
+  const { store, type, wait, isStopped } = await atFirstCaption();
+  const { total } = store.facts.events;
+  await type('Z', ...keys);
+  await wait(8_000);
+  expect([isStopped(), store.facts.events.total]).toEqual([true, total]);
+});
+
+test('a window that is too low for a kept caption says how to go on', async () => {
+  const { store, type, screen } = await atFirstCaption();
+  await type('Z');
+  store.dispatch({ type: 'resize', columns: 80, rows: 18 });
+  expect(screen().at(-1)).toContain('Z go');
+});
+
+test('a change after the end takes its sentence away, and a replay has both', async () => {
+  const demo = await watch('adopt');
+  await demo.untilEnd();
+  await demo.wait(2_000);
+  await demo.type(...':kill l6', 'enter');
+  await demo.wait(10_000);
+  const replay = await watch('adopt', { disguise: () => recordedSession(demo.records) });
+  for (const { store, told } of [replay, demo]) {
+    expect(told()).toContain('changed the run');
+    expect(store.facts.narration?.endings.map(({ type }) => type)).toEqual(['outcome', 'changed']);
+  }
+});
+
 test('a hint of a caption can be clicked', async () => {
   const { store, screen } = await atFirstCaption();
   const column = screen()[22]?.indexOf('Space') ?? 0;
