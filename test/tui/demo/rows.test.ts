@@ -56,6 +56,16 @@ test.each([
   expect(told()).toMatch(/^End x is decided.* it\. S again/);
 });
 
+test('a simulation in which nothing more happens still reaches its time limit', async () => {
+  const faults = [{ at: '0s', do: 'kill p0 a1 a2 a3 l4 c5' }];
+  const file = presetFile({ ...decree, pace: 'full', faults, expect: { outcome: 'undecided', within: '20s' } });
+  const { wait, told } = await watch(file);
+  await wait(15_000);
+  expect(told()).toMatch(/^The demo ends in/);
+  await wait(10_000);
+  expect(told()).toMatch(/^End nothing was decided/);
+});
+
 test('the end names a caption whose moment never came', async () => {
   const captions = ['promises', 'a1 crashes', 'learns'].map((when) => ({ when, say: 'Look.' }));
   const { untilEnd, told } = await watch(presetFile({ ...decree, captions }));
