@@ -71,5 +71,5 @@ async function problemOfWidth({ say }: Caption): Promise<string | null> {
   // The tables of Unicode would slow down every start.
   const width = /^[ -~]*$/.test(say) ? say.length : (await import('string-width')).default(say);
   if (width <= captionWidthMax) return null;
-  return `expected at most ${captionWidthMax} columns of text, found ${width}; shorten it, or say a part at a later moment`;
+  return `expected at most ${captionWidthMax} columns of text, found ${width}; shorten it, or say the rest later`;
 }
