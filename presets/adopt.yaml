@@ -17,5 +17,5 @@ expect: { outcome: decided, within: 10s }
 captions:
   - { when: a3 accepts tea, say: "Only a3 gets to vote for tea. One vote of three is no majority, so nothing is chosen yet." }
   - { when: a5 crashes, say: "Nobody can ask a5 now whether it voted for tea too. And without a5, every majority includes a3." }
-  - { when: p1 adopts, say: "p1 wants milk. But for all it knows, a3 and a5 have chosen tea, so only tea is safe to propose." }
+  - { when: p1 adopts, say: "p1 wants milk. But it cannot see a5, which might have made a majority with a3. So only tea is safe to propose." }
   - { when: chosen tea, say: "Every later majority includes a node that voted for tea. So the choice can never change." }

@@ -24,7 +24,7 @@ captions:
   - when: chosen transfer Ann Bob 10
     say: "The bank holds a billion, mostly in its vault. A transfer is one command, so it cannot happen by half."
   - when: r0 crashes
-    say: "Two of three replicas have voted for each answered transfer. So none can be lost with r0."
+    say: "At least two replicas have voted for each answered transfer. So none can be lost with r0."
   - when: leads
     say: "Clients repeat their unanswered transfers. Requests are numbered, so no money moves twice."
   - when: r0 restarts

@@ -16,8 +16,8 @@ captions:
   - when: r0 leads
     say: "Soon the link between r0 and r1 is cut. To r1, that will look just as if the leader had died."
   - when: r1 sends pre-vote
-    say: "An election would unseat a working leader. So r1 first asks whether others miss it too: a pre-vote."
+    say: "Electing a new leader would unseat a working one. So r1 first asks whether others miss it too: a pre-vote."
   - when: r1 receives pre-vote-reply
     say: "r2 still hears r0, so it says no. Without this check, r0 and r1 would unseat each other again and again."
   - when: chosen
-    say: "r0 and r2 are two of three, so the work goes on without an election."
+    say: "r0 and r2 are two of three, so the work goes on without an election. r1 can fetch the results from r2."

@@ -22,5 +22,5 @@ captions:
     say: "A proposer never waits for all five acceptors. Any three are a majority."
   - when: crashes
     say: "Three of five are left. That is just enough, but each of them must answer now."
-  - when: chosen
+  - when: learns
     say: "Three votes of five settle it: any later majority includes one of these three, even if the dead return."

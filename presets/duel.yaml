@@ -13,8 +13,8 @@ rules:
 expect: { outcome: decided, within: 20s }
 captions:
   - when: rejects
-    say: "This proposal travelled so slowly that its rival's higher ballot came first. An acceptor must keep that promise."
+    say: "Each attempt has a number, its ballot. p0's accept was so slow that p1 first got promises to refuse lower ballots."
   - when: prepares
     say: "Only a still higher ballot can win now. But that will spoil the rival's proposal in turn: this is the duel."
-  - when: chosen
+  - when: learns
     say: "Losers wait a random time, and longer after each defeat. At last, one wait has left the rival enough time."

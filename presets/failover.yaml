@@ -29,7 +29,7 @@ captions:
   - when: crashes
     say: "Only the leader proposes, so the client must wait. The others notice the silence, and hold an election."
   - when: leads
-    say: "Three of five have voted for each answered letter. The new leader has asked three, so it cannot miss one."
+    say: "At least three of five voted for each answered letter. The new leader has heard from three, so it misses none."
   - when: crashes
     say: "The second leader is dead too. Three of five are still a majority, but none of them may fail now."
   - when: leads

@@ -14,8 +14,8 @@ clients:
 expect: { outcome: answered, within: 20s }
 captions:
   - when: r3 executes
-    say: "r3 copies the log, but has no vote. If it just began to vote, the replicas would disagree on what a majority is."
+    say: "r3 copies the log, but is no member. If it just began to vote, the replicas would disagree on what a majority is."
   - when: submits members add 3
-    say: "The change of members is a command in the log. So all replicas make it at the same place in the log."
+    say: "c6 asks to make r3 a member. That command gets a slot like any other, so all agree on when r3 begins to vote."
   - when: r3 accepts
-    say: "Empty commands (no-ops) have filled the log up to the change. From here on, a majority is three of four."
+    say: "Empty commands (no-ops) have filled the log up to the change. r3 votes while it catches up: three of four decide."

@@ -13,7 +13,7 @@ faults:
   - { at: 3s, start: c2 }
 expect: { outcome: learned, within: 15s }
 captions:
-  - when: l1 learns
+  - when: l1 executes slot 7
     say: "Only acceptors vote, so nobody waits for the learner l2. It has not started yet, and misses these values."
   - when: l2 learns
     say: "l2 has asked for what it missed. A chosen value never changes, so it gets the same values in the same order."

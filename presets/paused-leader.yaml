@@ -19,8 +19,8 @@ captions:
   - when: r0 pauses
     say: "r0 is frozen, not dead. The others cannot tell the difference, so they will replace it."
   - when: leads
-    say: "Two of three are a majority, so the writes go on without r0. Its copy of the data gets out of date."
+    say: "Two of three are a majority, so the writes (put) go on without r0. Its value of A will get out of date."
   - when: r0 resumes
-    say: "r0 still believes that it leads. But it may answer a read only after a majority has confirmed that."
+    say: "r0 has an old A, and thinks that it leads. But before it answers a get, it must ask a majority whether it does."
   - when: r0 preempted
-    say: "The others have promised a higher ballot, so they will never confirm r0. No client gets its old data."
+    say: "The others have promised to follow the newer leader. So r0 steps down without giving its old A to any client."

@@ -14,8 +14,8 @@ crashes:
 expect: { outcome: answered, within: 20s }
 captions:
   - when: r0 crashes
-    say: "r0's first proposal has already left. Three votes will choose it for good, even if no leader counts them."
+    say: "r0 has sent one proposal, and dies before the next. Three votes choose it for good, even if no leader counts them."
   - when: adopts slot 0
     say: "Any majority includes one of those voters. So the new leader hears of the message, and must propose it again."
   - when: executes slot 0
-    say: "The dead leader's message keeps its place in the log, because the votes have outlived the leader."
+    say: "The votes have outlived r0, so the message keeps slot 0. If it was sent again, it gets two slots, but runs once."

@@ -24,10 +24,10 @@ faults:
 expect: { outcome: answered, within: 30s }
 captions:
   - when: r0 leads
-    say: "A leader needs three of the five replicas. Soon all links between replicas are cut, except those of r2."
+    say: "A leader needs a quorum, three of the five. Soon all links between replicas are cut, except those of r2."
   - when: receives pre-vote-reply
-    say: "Those who miss the leader ask the others before an election. But only r2 can still reach a majority."
+    say: "The links are cut now (!). r1, r3 and r4 miss the leader, but each reaches only r2: too few to be elected."
   - when: r2 sends pre-vote
-    say: "r0 reaches only r2, and two of five decide nothing. r0 had to step down, or r2 would follow it for ever."
+    say: "r0 is no LEADER any more: with only r2, it could decide nothing. Had it stayed, r2 would follow it for ever."
   - when: r2 leads
     say: "Followers need no links to each other. One replica that reaches a majority is enough."

@@ -135,7 +135,9 @@ export class Narration {
     const isAtWork = this.preset.expect.outcome !== 'undecided' && hasLoad(this.cluster);
     if (this.outcome.state !== 'held' || isAtWork || this.#stoppingNodes.size > 0 || this.#isAnyNodeStarting()) return;
     const missed = this.captions[this.captions.length - this.#awaited.length] ?? null;
-    this.endings.push({ type: 'outcome', event: this.#event, text: this.outcome.text, missed });
+    // The time limit is not on the clock of the screen.
+    const text = this.outcome.text + (this.preset.expect.outcome === 'undecided' ? ', counted at full speed' : '');
+    this.endings.push({ type: 'outcome', event: this.#event, text, missed });
   }
 
   #foldClock(record: TraceRecord): void {

@@ -20,7 +20,7 @@ test('a demo survives ctrl-z at a caption, and records each hold with its end', 
   terminal.press('\u001a');
   const waking = setInterval(() => terminal.signal('SIGCONT'), 200);
   await terminal.until(/2 of 3 acceptors up[\s\S]*1\/1 +Two of three.*\n PAUSED/).finally(() => clearInterval(waking));
-  await terminal.until(/3 of 3 acceptors up[\s\S]*End Tee is decided/);
+  await terminal.until(/3 of 3 acceptors up[\s\S]*End +Tee is decided/);
   terminal.press('qy');
   expect(await terminal.exited).toBe(0);
   expectRestored(terminal);

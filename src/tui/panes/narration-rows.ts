@@ -14,7 +14,7 @@ import {
   remarkLabel,
 } from '../state/narration-text.js';
 import type { State } from '../state/state.js';
-import { accent, bold, good, plainPaint, warn, warnChip } from '../terminal/look.js';
+import { accent, bold, goodChip, plainPaint, warn, warnChip } from '../terminal/look.js';
 import { truncate, widthOf, wrapText } from '../terminal/width.js';
 import { narrationRowsOf } from './layout.js';
 
@@ -87,12 +87,12 @@ type Room = { readonly columns: number; readonly count: number; readonly hints: 
 
 function endRows([outcome = '', missed]: readonly string[], room: Room): readonly NarrationRow[] {
   const { count, hints } = room;
-  const columns = room.columns - ' End '.length;
+  const columns = room.columns - ' End  '.length;
   const above = missed === undefined || count === 1 ? [] : [truncate(outcome, columns)];
   const { lines, isCut } = linesOf(missed ?? outcome, { columns, count: count - above.length, hints });
   const texts = [...above, ...lines.map(missed === undefined ? plainPaint : warn)];
   return Array.from({ length: count }, (_, index) => ({
-    text: `${index === 0 ? good('End') : '   '} ${texts[index] ?? ''}`,
+    text: `${index === 0 ? goodChip('End') : '   '}  ${texts[index] ?? ''}`,
     hints: index === count - 1 ? [...hints, ...(isCut ? [wholeTextHint] : [])] : [],
   }));
 }
