@@ -22,6 +22,7 @@ const allKnow = (value) => new RegExp(`DECIDED ${value}.*all (?:learners and cli
 /** @type {readonly { files: readonly string[], draw: Draw }[]} */
 export const scenes = [
   { files: ['screen.svg'], draw: inCluster('run2', 116, 34, adoptTea) },
+  { files: ['caption.svg'], draw: inCluster('adopt', 80, 24, readCaption) },
   { files: ['dashboard.svg', 'no-quorum.svg', 'node-log.svg'], draw: inCluster('run3', 110, 34, loseQuorum) },
   { files: ['diagram.svg'], draw: inCluster('run3', 120, 36, openDiagram) },
   { files: ['new-leader.svg', 'log-viewer.svg'], draw: inCluster('replicas', 120, 36, killLeader) },
@@ -95,6 +96,12 @@ async function loseQuorum({ shows, press, screenshot }, save) {
   await sleep(settleMs);
   save('node-log.svg', screenshot());
   await press('H', /DECIDED coffee/);
+}
+
+/** @type {Script} */
+async function readCaption({ shows, screenshot }, save) {
+  await shows(/ 3\/4 .*\n PAUSED/);
+  save('caption.svg', screenshot());
 }
 
 /** @type {Script} */
