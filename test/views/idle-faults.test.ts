@@ -6,6 +6,7 @@ import type { Fault } from '../../src/library/paxos-tui.js';
 import { checkPreset } from '../../src/preset/check.js';
 import { replacedFaultsWarning } from '../../src/preset/overrides.js';
 import { createMachine } from '../../src/protocols/machines.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { IdleFaults, idleFaultWarnings } from '../../src/views/trace/idle-faults.js';
 import { FaultyRun } from '../tui/faulty-run.js';
@@ -43,6 +44,21 @@ test.each([
   [['kill a1', 'kill acceptors', 'restart acceptors', 'pause a2', 'resume all'], []],
 ])('%j', (commands, idle) => {
   expect(idleIn({ faults: timed(...commands) }).map(({ fault, cause }) => [fault, cause])).toEqual(idle);
+});
+
+test('a pause that real processes have neither refused nor begun has waited for a step', () => {
+  const records: TraceRecord[] = [];
+  const preset = presetWith({ faults: timed('pause a1') });
+  runPreset({ preset, seed: 1, createMachine, onRecord: (record) => void records.push(record) });
+  const idle = new IdleFaults();
+  for (const record of records)
+    if (record.kind !== 'process' || record.event.type !== 'paused')
+      idle.fold(record.kind === 'run' ? { ...record, clock: 'real' } : record);
+  expect(idle.list()).toMatchObject([{ cause: 'in a step' }]);
+  const plannedEvent = preset.events.findIndex(({ action }) => action.type === 'pause');
+  const refusal = { plannedEvent, skipped: { command: 'pause a1', reason: 'a1 is down' } };
+  idle.fold({ ...records[0], kind: 'note', level: 'warning', text: '', ...refusal } as TraceRecord);
+  expect(idle.list()).toMatchObject([{ cause: 'no effect' }]);
 });
 
 test('faults from the start and after the end are told in one sentence for each cause', () => {

@@ -39,6 +39,7 @@ export type IdleFault = {
     | 'no match'
     | 'spared'
     | 'no effect'
+    | 'in a step'
     | 'not triggered'
     | 'empty'
     | 'other links'
@@ -84,6 +85,8 @@ export class IdleFaults {
   /** The requests and open actions of which the log has not told so far, by their index in the preset. */
   readonly #untoldEvents = new Map<number, IdleFault>();
   readonly #skipped: IdleFault[] = [];
+  /** The planned times of the pauses that real processes have not refused. Such a pause waits for the end of a step. */
+  readonly #awaitedPausesMs = new Set<number | null>();
   #planWarnings: PlanWarnings | null = null;
   /** The first warning of each topic. */
   readonly #warned = new Map<string, IdleFault>();
@@ -108,6 +111,9 @@ export class IdleFaults {
     switch (record.kind) {
       case 'run':
         this.#watchPlan(record.preset);
+        if (record.clock === undefined) break;
+        for (const { atMs, action } of record.preset.events)
+          if (action.type === 'pause') this.#awaitedPausesMs.add(atMs);
         break;
       case 'faults':
         this.#foldSettings(record.settings);
@@ -153,7 +159,7 @@ export class IdleFaults {
     // Without steps, a trace does not tell which messages were sent.
     const showsMessages = (preset.trace ?? 'steps') === 'steps';
     const idle = this.#watches.flatMap((watch): readonly IdleFault[] => {
-      const cause = causeOf(watch, endMs);
+      const cause = causeOf(watch, endMs, this.#awaitedPausesMs);
       if (!showsMessages && (cause === 'no match' || cause === 'spared')) return [];
       return [{ fault: faultText(watch, names), cause, hint: cause === 'no match' ? this.#typeHint(watch) : '' }];
     });
@@ -192,6 +198,7 @@ export class IdleFaults {
   #foldNote({ plannedEvent = -1, skipped, leader }: NoteRecord): void {
     this.#untoldEvents.delete(plannedEvent);
     const event = this.#preset?.events[plannedEvent];
+    if (event?.action.type === 'pause' && skipped !== undefined) this.#awaitedPausesMs.delete(event.atMs);
     if (event === undefined || isPlainFault(event.action)) return;
     if (skipped !== undefined) {
       const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
@@ -383,8 +390,10 @@ function isDoneBy(action: PlannedAction, { subject, subjectIncarnation, event }:
 function causeOf(
   { actions: [action], atMs, rules, groups, hasBegun, hasMatch }: Watch,
   endMs: number,
+  awaitedPausesMs: ReadonlySet<number | null>,
 ): IdleFault['cause'] {
   if (!hasBegun && atMs !== null && atMs >= endMs) return 'not due';
+  if (action?.type === 'pause' && awaitedPausesMs.has(atMs)) return 'in a step';
   if (rules.length + groups.length === 0) return action?.type === 'plan-crash' ? 'not triggered' : 'no effect';
   return hasMatch && rules[0]?.isHeld !== true ? 'spared' : 'no match';
 }
@@ -400,6 +409,7 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   'no match': 'no message matched',
   spared: 'the messages that matched were spared by chance, or reached no running node',
   'no effect': 'the node was in that state already, or was down',
+  'in a step': 'a pause begins between two steps, and the node ended before that',
   'not triggered': 'the node never came to that step',
   'other links': 'no fault has exactly these links',
   skipped: '',
