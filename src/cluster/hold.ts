@@ -23,14 +23,15 @@ export class ClusterHold {
 
   constructor(private readonly options: ClusterHoldOptions) {}
 
-  async holdUntil(isReady: () => Promise<void>): Promise<void> {
+  async holdUntil<Result>(isReady: () => Promise<Result>): Promise<Result> {
     this.#holdCount++;
     this.updateClock();
     try {
       await Promise.all([this.#heard, this.options.rollCall.complete()]);
-      await isReady();
+      const result = await isReady();
       // The hold has begun again if a user's pause has ended meanwhile.
       await this.#heard;
+      return result;
     } finally {
       this.#holdCount--;
       this.updateClock();

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { WorkerProcess } from '../../src/cluster/workers/worker-process.js';
 import { defaultLoad } from '../../src/faults/grammar/load-command.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import { type NodeId, nodeId } from '../../src/paxos/ballot.js';
@@ -58,6 +59,11 @@ const faults: readonly ((turn: Turn) => Promise<unknown>)[] = [
     await user.ask({ type: 'pause-cluster' });
     await user.ask({ type: 'resume-cluster' });
   },
+  async function changesOfPace({ user, pass }) {
+    await user.ask({ type: 'pace', pace: 'fast' });
+    await pass();
+    await user.ask({ type: 'pace', pace: 'full' });
+  },
   async function killAsHoldBegins(turn) {
     await Promise.all([turn.user.hold(async () => {}), turn.user.ask({ type: 'kill', node: turn.node })]);
     await restart(turn);
@@ -105,6 +111,24 @@ describe.each([
     expect(user.records.filter(isStep).some((step) => clockMsOf(step) !== null)).toBe(readsClock);
     expect(user.preset.configuration.log?.app === 'custom').toBe(app !== undefined);
   });
+});
+
+test('the laws hold if the workers hear of a new pace at different times', async () => {
+  const { send } = WorkerProcess.prototype;
+  const spy = vi.spyOn(WorkerProcess.prototype, 'send').mockImplementation(function (this: WorkerProcess, frame) {
+    send.call(this, frame);
+    // On a busy machine, the supervisor can lose its core between two frames.
+    if (frame.type === 'scaled-clock') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const user = await open('test/cluster/fixtures/reads-the-clock.mjs', 'storage=memory');
+  for (let count = 0; count < 8; count++) {
+    const sinceMs = user.session.nowMs();
+    await user.until((record) => isStep(record) && record.cause !== null && record.atMs > sinceMs);
+    await user.ask({ type: 'pace', pace: count % 2 === 0 ? 'fast' : 'full' });
+  }
+  await user.session.stop?.();
+  expect(brokenLaws(user.records).slice(0, 2)).toEqual([]);
 });
 
 const node = nodeId(1);

@@ -49,7 +49,7 @@ export class RuntimeSettings {
 
   setPace(pace: PaceName): void {
     this.pace = pace;
-    this.scaledClock = withPace(this.scaledClock, pace, this.runningMs());
+    this.scaledClock = withPace(this.scaledClock, pace, Math.max(this.runningMs(), this.#readUntilMs));
     this.journal.add({ kind: 'pace', pace });
   }
 

@@ -37,7 +37,8 @@ export class UserClock {
 
   /** Whole milliseconds since the start of the run. They follow slow motion and pauses. */
   nowMs(runningMs = this.scheduler.runningMs()): number {
-    this.readAtMs = Math.max(this.readAtMs, runningMs);
+    // In a pause, a new pace counts from the latest time that any node has read.
+    this.readAtMs = Math.max(this.readAtMs, runningMs, this.#scaledClock.sinceMs);
     this.#scaledMs = Math.max(this.#scaledMs, Math.floor(scaledMsAt(this.#scaledClock, this.readAtMs)));
     return this.#scaledMs;
   }
