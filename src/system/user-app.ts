@@ -4,7 +4,13 @@
  */
 import { resolve } from 'node:path';
 import { userCodeLimitMs } from '../paxos/user-error.js';
-import { registerCustomApp, stateMachineProblem, type UserStateMachine } from '../protocols/log/core/apps/custom.js';
+import {
+  type AppCalls,
+  customApp,
+  registerCustomApp,
+  stateMachineProblem,
+  type UserStateMachine,
+} from '../protocols/log/core/apps/custom.js';
 import { appCalls, runRepeatable } from './app-calls.js';
 import { importSameModule, type UserModule } from './user-module.js';
 
@@ -23,4 +29,15 @@ export const installAppModule = ({ main, digests }: UserModule, path: string): v
 /** In a worker or a thread. Replicas with other code than the checker's would be accused of not being deterministic. */
 export async function loadSameApp({ path, digests }: UserFile): Promise<void> {
   installAppModule(await importSameModule(path, digests, 'Start paxos-tui again to run the new code'), path);
+}
+
+/** From now on, `prepare` runs before each call into the installed state machine. */
+export function beforeAppCalls(prepare: () => void): void {
+  const app = customApp();
+  if (app === null) return;
+  const call: AppCalls['call'] = (work, describe) => {
+    prepare();
+    return app.calls.call(work, describe);
+  };
+  registerCustomApp({ ...app, calls: { ...app.calls, call } });
 }

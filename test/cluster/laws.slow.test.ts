@@ -14,6 +14,7 @@ import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import { pick } from '../../src/sim/schedules/faults.js';
 import { installAppModule } from '../../src/system/user-app.js';
 import { importUserModule } from '../../src/system/user-module.js';
+import { hasEffect } from '../../src/views/trace/step.js';
 import { testSeeds } from '../seeds.js';
 import { until } from '../waiting.js';
 import { brokenLaws, clockMsOf } from './laws.js';
@@ -126,6 +127,20 @@ test('the laws hold if the workers hear of a new pace at different times', async
     const sinceMs = user.session.nowMs();
     await user.until((record) => isStep(record) && record.cause !== null && record.atMs > sinceMs);
     await user.ask({ type: 'pace', pace: count % 2 === 0 ? 'fast' : 'full' });
+  }
+  await user.session.stop?.();
+  expect(brokenLaws(user.records).slice(0, 2)).toEqual([]);
+});
+
+test('a send comes before its receipt, even if the trace leaves the sender behind in a call of its app', async () => {
+  const app = resolve('test/cluster/fixtures/applies-slowly.mjs');
+  installAppModule(await importUserModule(app, () => {}), app);
+  onTestFinished(() => registerCustomApp(null));
+  const user = await open('replicas', 'app=custom', 'storage=memory', 'clients=[{}]');
+  // Once a node has sent many batches, its records wait longest for the next.
+  for (const [index, value] of [...Array(12).fill('add'), 'stall'].entries()) {
+    await user.ask(proposal(value));
+    await user.until(() => user.records.filter((each) => isStep(each) && hasEffect(each, 'respond')).length > index);
   }
   await user.session.stop?.();
   expect(brokenLaws(user.records).slice(0, 2)).toEqual([]);
