@@ -2,7 +2,7 @@
 import type { Store } from './store.js';
 import type { WindowPage } from './state/list-window.js';
 import { currentLayout } from './panes/layout.js';
-import { currentListPage, isDiagramFocused, viewerOf } from './state/state.js';
+import { currentListPage, isDiagramFocused, viewerOf, areColumnsShown } from './state/state.js';
 import { currentPage, plainPageText } from './screens/page.js';
 import { formatQuantity } from '../views/words/words.js';
 import { listClipboardText } from './screens/fault-panel.js';
@@ -44,7 +44,9 @@ export function clipboardText(store: Store): { readonly text: string; readonly d
       description: `the state of ${nodeLabelIn(facts, node.node)}`,
     };
   }
-  const lines = shownItems(panes.eventLog.page(panePageRows(layout, 'eventLog')));
+  const lines = areColumnsShown(state)
+    ? panes.eventLog.paintedItems
+    : shownItems(panes.eventLog.page(panePageRows(layout, 'eventLog')));
   return {
     text: lines.map((line) => plainLogLineText(line, facts)).join('\n'),
     description: `${formatQuantity(lines.length, 'line')} of the log`,

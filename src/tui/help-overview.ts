@@ -18,7 +18,7 @@ export const firstKeys: { readonly [screen in 'run' | 'home']: readonly (readonl
       ['X r', 'kill it; restart it'],
       ['l L', 'loss for it, or for all'],
       ['enter', 'look inside it'],
-      ['2 o', "the log; one node's log"],
+      ['2 o O', 'log: all, one, columns'],
       ['f /', 'filter, search the log'],
       ['y', 'why was this decided?'],
       ['B u H', 'faults; undo; heal all'],

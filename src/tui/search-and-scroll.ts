@@ -11,8 +11,9 @@ import { LogMatches } from './state/log-matches.js';
 import { lineHasWords } from '../views/sentences/line-filter.js';
 import { eventLogFilterKey, eventLogMatcher, mergesRepeats } from './panes/event-log-pane.js';
 import { messageHasWords, messageMatcher } from './panes/message-pane.js';
+import { columnHeadRows } from './panes/log-columns.js';
 import { slotHasWords } from './panes/slot-pane.js';
-import type { LivePane, Scroll } from './state/state.js';
+import { type LivePane, type Scroll, areColumnsShown } from './state/state.js';
 import type { Store } from './store.js';
 import { formatThousands } from '../views/words/words.js';
 import type { MessageView } from '../views/trace/messages.js';
@@ -20,11 +21,14 @@ import type { Direction } from './state/list-window.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { findFirstAfter, findLastBefore, type ReadItems, type RunSearch } from './state/whole-run.js';
 import type { EventLogLine } from '../views/sentences/sentence.js';
+import { visibleColumns } from './state/column-nodes.js';
 
 /** Number of rows that PgUp and PgDn scroll in the pane. The playground has its own layout, with a shorter diagram. */
 function scrollPageRows({ state, facts }: Store, pane: LivePane): number {
   const { playView } = state;
-  if (playView === null || facts.playState === null) return panePageRows(currentLayout(state, facts), pane);
+  const headRows = areColumnsShown(state) ? columnHeadRows : 0;
+  if (playView === null || facts.playState === null)
+    return Math.max(1, panePageRows(currentLayout(state, facts), pane) - headRows);
   return diagramPageRows(playLayoutOf({ state, playView, playState: facts.playState }, facts).diagramRows - 1, true);
 }
 
@@ -40,23 +44,25 @@ export function scrollPane(store: Store, pane: LivePane, scroll: Scroll): boolea
   updatePanes(panes, isDiagram ? { ...state, diagram: { ...state.diagram, follow: false } } : state, facts);
   const rows = scrollPageRows(store, pane);
   const window = isDiagram ? panes.diagram.window : panes[pane];
+  const pageItems = rows * (visibleColumns(state)?.length ?? 1);
+  const clicked = scroll.by === 'row' ? window.paintedIndexAt(scroll.row, scroll.column ?? 0) : -1;
   // The first click selects an item, and a second one opens it.
-  if (scroll.by === 'row' && window.chosen !== null && window.paintedItems[scroll.row] === window.chosen) {
+  if (window.paintedItems[clicked] === window.chosen) {
     store.dispatch({ type: 'key', effect: state.screen === 'play' ? continuePlay : showDetails });
     return true;
   }
   const wasAtEnd = window.isAtEnd;
   if (scroll.by === 'match') {
     if (!findMatchInPane(store, pane, scroll.direction)) return false;
-  } else if (scroll.by === 'here') window.moveCursor(0, rows);
+  } else if (scroll.by === 'here') window.moveCursor(0, pageItems);
   else if (scroll.by === 'rows') window.scroll(scroll.rows, rows);
-  else if (scroll.by === 'row') window.moveCursorToRow(scroll.row, rows);
+  else if (scroll.by === 'row') window.moveCursorToRow(clicked, rows);
   else if (scroll.by === 'id') window.moveCursorToId(scroll.id, rows);
   else if (scroll.by === 'end' && scroll.direction === 1) window.follow();
-  else if (scroll.by === 'end') window.moveCursorToStart(rows);
+  else if (scroll.by === 'end') window.moveCursorToStart(pageItems);
   else if (scroll.by === 'page' && !isDiagram) window.turnPage(scroll.direction, rows);
   // The other keys move the cursor, and the page scrolls to follow.
-  else window.moveCursor(scroll.direction * (scroll.by === 'line' ? 1 : rows), rows);
+  else window.moveCursor(scroll.direction * (scroll.by === 'line' ? 1 : rows), pageItems);
   // Down stops on the last item first, so that it can be selected. An open page needs its item.
   if (isDownward(scroll) && (scroll.by === 'line' ? wasAtEnd : window.isAtEnd) && state.overlay === null)
     window.follow();

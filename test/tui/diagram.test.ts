@@ -166,7 +166,6 @@ describe('keys on the diagram', () => {
     const heads = (width: number): string => paneOf(press(open(records, width + 2, 24), '5', 'O'))[1] ?? '';
     expect(heads(80)).toMatch(/c\.\. .*l6 +l7 +l8 +l9 +l10/);
     expect(heads(160)).toMatch(/c11 +c12 .*l10/);
-    expect(press(open(records, 80, 24), 'O').state.notice?.text).toContain('press 5 first');
   });
 });
 

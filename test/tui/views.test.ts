@@ -5,7 +5,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { currentLayout } from '../../src/tui/panes/layout.js';
 import { shownPaneOf } from '../../src/tui/panes/live-panes.js';
 import { reduce } from '../../src/tui/reduce.js';
-import { areChartsShown, type State } from '../../src/tui/state/state.js';
+import { areChartsShown, type State, areColumnsShown } from '../../src/tui/state/state.js';
 import { factsOf, feedAt, framedScreenOf, press, stateAt } from './scene.js';
 
 const feed = await feedAt('replicas', 4_000);
@@ -20,6 +20,7 @@ function panesOf(state: State): readonly string[] {
   const { nodePaneRows, picture, livePanes } = currentLayout(state, facts);
   const upper = picture === null ? 'table' : 'picture';
   const lower = areChartsShown(state) ? 'charts' : shownPaneOf(state, facts);
+  if (areColumnsShown(state)) return ['columns'];
   return [...(nodePaneRows > 0 ? [upper] : []), ...(livePanes.rows > 0 ? [lower] : [])];
 }
 
@@ -71,7 +72,7 @@ describe.each([
       expect(lookOf(pressed(state, 'esc esc esc esc esc')), keys).toMatch(
         new RegExp(`^${state.view.nodes} (eventLog|slots) .(0 Cluster|1 Table).$`),
       );
-      for (const key of viewKeys) {
+      for (const key of [...viewKeys, 'O']) {
         const next = { ...pressed(state, key), selected: start.selected };
         if (!reached.has(idOf(next))) reached.set(idOf(next), { state: next, keys: `${keys} ${key}` });
       }

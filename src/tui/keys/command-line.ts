@@ -1,5 +1,6 @@
 /** Parses the commands that the user types after `:`. They use the same verbs as the footer and the CLI. */
 import { requestRejected } from '../../schema/session.js';
+import type { NodeId } from '../../paxos/ballot.js';
 import { paceNames } from '../../faults/pace.js';
 import { clockCommandUsage, parseClockCommand } from './time-keys.js';
 import { exportFormats } from '../../views/diagram/export-formats.js';
@@ -21,7 +22,7 @@ import { parseFileName, typedName, typedWords } from './file-name.js';
 import { healAll, mayHealAll } from './heal-all.js';
 import { openList } from './fault-keys.js';
 import { alwaysAllowed, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
-import { findNextMatch, goToSlot, mayShowSlots, toggleSlots } from './list-keys.js';
+import { findNextMatch, goToSlot, mayShowSlots, toggleSlots, mayShowColumns } from './list-keys.js';
 import { showHelp } from './program-keys.js';
 import {
   goHome,
@@ -45,6 +46,8 @@ import { parseGroupCommand, parseLeaderCommand } from './node-groups.js';
 import { parsePauseAt, pauseAtUsage, resumeCluster } from './pause-keys.js';
 import { isInBrowser, needsComputerText } from '../../system/platform.js';
 import { loadUsage } from '../../faults/grammar/load-command.js';
+import { withColumns } from '../state/column-nodes.js';
+import { parseNodes, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
 
 // The commands `record`, `export` and `save`, which write files.
 
@@ -273,6 +276,7 @@ export const commandUsage: readonly string[] = [
   'slots',
   'next decree [VALUE] [PROPOSER]',
   ...clockCommandUsage,
+  'columns NODE...',
   'filter TEXT',
   'search TEXT',
   'level debug|info|warning|error',
@@ -328,6 +332,7 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   if (verb === '?') return parsedEffect(listCommands);
   if (verb === 'filter') return { ok: true, commands: [], settings: { filter: rest } };
   if (verb === 'search') return parseSearch(rest);
+  if (verb === 'columns') return parseColumns(text, state, facts);
   if (verb === 'level') return parseLogLevel(rest);
   const clock = parseClockCommand(verb, words, state, facts);
   if (clock !== null) return clock;
@@ -403,6 +408,22 @@ function parseRunCommand(verb: string, words: readonly string[], state: State, f
     default:
       return requestRejected(`"${verb}" is not a command.`);
   }
+}
+
+/** The columns stand in the order in which they are named. */
+function parseColumns(text: string, state: State, facts: RunFacts): ParsedCommand {
+  const refusal = mayShowColumns(state, facts);
+  if (refusal !== null) return requestRejected(refusal);
+  const nodes = new Set<NodeId>();
+  for (const word of splitFaultWords(text).slice(1)) {
+    const named = parseNodes([word], nodesOf(facts));
+    if (!named.ok) return named;
+    for (const node of named.value) nodes.add(node);
+  }
+  if (nodes.size > 0)
+    return parsedEffect((now) => transitionTo(withColumns(now, { nodes: [...nodes], isRole: false })));
+  const labels = nodesOf(facts).map(({ label }) => label);
+  return requestRejected(`Type nodes or a role after "columns", as in "columns ${labels.slice(0, 2).join(' ')}".`);
 }
 
 function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {

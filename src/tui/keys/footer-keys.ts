@@ -5,7 +5,7 @@
 import { protocolScreenOf } from '../../protocols/screens.js';
 import type { RunFacts } from '../state/facts.js';
 import { selectedMessage } from '../state/selected-message.js';
-import { isOnSteps, type State, viewerOf } from '../state/state.js';
+import { isOnSteps, type State, viewerOf, areColumnsShown } from '../state/state.js';
 
 export type Rank = number | ((state: State, facts: RunFacts) => number | null);
 
@@ -26,6 +26,11 @@ export const viewerRank =
   (inViewer: number | null, elsewhere: Rank | null = null): Rank =>
   (state, facts) =>
     isInViewer(state) ? inViewer : rankOf(elsewhere, state, facts);
+
+export const columnsRank =
+  (inColumns: number, elsewhere: Rank): Rank =>
+  (state, facts) =>
+    isInViewer(state) && areColumnsShown(state) ? inColumns : rankOf(elsewhere, state, facts);
 
 /** For a key that is a way out of a lesson or the playground. */
 export const lessonRank =
@@ -66,7 +71,10 @@ export const decidedRank: Rank = viewerRank(null, (_state, facts) => {
 });
 
 /** For the keys that kill and restart, where they are no standing keys. */
-export const nodeKeyRank: Rank = viewerRank(6, (state) => (isOnSteps(state) ? 4 : null));
+export const nodeKeyRank: Rank = columnsRank(
+  4,
+  viewerRank(6, (state) => (isOnSteps(state) ? 4 : null)),
+);
 
 /** What Up and Down do; an empty string where the footer does not name them. */
 export function arrowsHint(state: State, facts: RunFacts): string {

@@ -100,7 +100,7 @@ const controlKeys: KeySection = {
   rows: [
     {
       keys: 'p',
-      rank: viewerRank(6),
+      rank: viewerRank(7),
       hint: 'propose',
       label: 'propose a value, and follow it to its decision. After a decision, your value opens the next decree',
       ...promptInPresent(

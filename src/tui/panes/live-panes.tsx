@@ -14,7 +14,7 @@ import { nodeTabs } from './node-pane.js';
 import { hasLowerEdge, type Layout, wantsSmallDiagram } from './layout.js';
 import {
   eventLogFilterKey,
-  createMergedLines,
+  createLineCollector,
   eventLogName,
   paintEventLog,
   shownLineMatcher,
@@ -22,7 +22,14 @@ import {
 import type { HighlightedEvent, PaneOptions } from '../parts/list-pane.js';
 import { messageMatcher, messageFilterKey, paintMessages } from './message-pane.js';
 import { areSlotsShown, columnTitleRows, type ListedSlot, paintSlots, updateSlots } from './slot-pane.js';
-import { areChartsShown, isDiagramFocused, type LivePane, type State, isDiagramShown } from '../state/state.js';
+import {
+  areChartsShown,
+  isDiagramFocused,
+  type LivePane,
+  type State,
+  isDiagramShown,
+  areColumnsShown,
+} from '../state/state.js';
 import type { OlderItems } from '../state/whole-run.js';
 import { ListWindow } from '../state/list-window.js';
 import { type OverlaidRows, withOverlay } from '../parts/overlay.js';
@@ -84,7 +91,7 @@ export function updateLogAndMessages(panes: LivePanes, state: State, facts: RunF
     key,
     highlightedEvent === null ? matches : (line) => line.id >= highlightedEvent.firstLineId || matches(line),
     panes.olderLines?.items ?? null,
-    () => createMergedLines(state, highlightedEvent?.firstLineId),
+    () => createLineCollector(state, highlightedEvent?.firstLineId),
   );
   panes.messages.update(
     panes.messagesFold.messages,
@@ -131,11 +138,17 @@ export function paintLivePanes(
       paintCharts(facts, columns - livePanes.nodeListColumns, livePanes.rows, livePanes.nodeListColumns === 0),
     );
   const shown = shownPaneOf(state, facts);
-  const tab = (key: string, name: string, pane: LivePane): FrameTab => ({ key, name, isShown: pane === shown });
+  const hasColumns = areColumnsShown(state);
+  const tab = (key: string, name: string, pane: LivePane): FrameTab => ({
+    key,
+    name,
+    isShown: pane === shown && !hasColumns,
+  });
   const tabs = [
     tab('2', shown === 'eventLog' ? eventLogName(state, facts) : 'Log', 'eventLog'),
     tab('3', 'Messages', 'messages'),
     ...(protocolScreenOf(facts).unavailableReasons.whyNoSlots === null ? [tab('4', 'Slots', 'slots')] : []),
+    ...(hasColumns ? [{ key: 'O', name: 'Columns', isShown: true }] : []),
   ];
   const list = framed(columns - livePanes.nodeListColumns, state.view.focus === 'pane', (pane) => {
     const options = { ...pane, tabs, highlightedEvent };
@@ -153,6 +166,7 @@ export function shownPaneOf(state: State, facts: RunFacts): LivePane {
   const pane = shownPane(state.view);
   switch (pane) {
     case 'charts':
+    case 'columns':
       return 'eventLog';
     case 'slots':
       return areSlotsShown(state, facts) ? pane : 'eventLog';

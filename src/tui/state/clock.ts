@@ -4,7 +4,7 @@ import type { RunFacts } from './facts.js';
 
 type Timed = { readonly events: Pick<RunFacts['events'], 'timeMarks'> };
 
-const clockColumnWidth = 8;
+export const clockColumnWidth = 8;
 
 const runningMsAt = ({ events }: Timed, atMs: number): number => events.timeMarks.runningTime.msAt(atMs);
 

@@ -34,6 +34,17 @@ export type WindowPage<Item> = {
   readonly matchCount: number;
 };
 
+/** A page on which items stand side by side. */
+type PaintedPage<Item> = {
+  readonly items: readonly Item[];
+  /** The first and the last item between which none is missing. */
+  readonly edges: readonly Item[];
+  readonly rows: number;
+  heightOf(item: Item): number;
+  /** Returns -1 for an empty cell. */
+  indexAt(row: number, column: number): number;
+};
+
 /** Collects the matching items in order. It may merge an item into an earlier one, which then keeps its id. */
 type Collector<Item> = { readonly items: readonly Item[]; add(item: Item): void };
 
@@ -81,12 +92,17 @@ export class ListWindow<Item extends { readonly id: number }> {
    */
   awaited: Item | 'oldest' | null = null;
 
-  /** The item shown in each row below the pane's title, as of the last `paint`. */
+  /** The items on the screen, the oldest first. `paint` lists an item once for each of its rows. */
   paintedItems: readonly Item[] = [];
+
+  /** Where `paintedItems` has the item that is shown in this cell. Row 0 is the first row of items. */
+  paintedIndexAt: PaintedPage<Item>['indexAt'] = (row) => row;
 
   /** The rows that an item takes, as of the last `paint`. */
   #heightOf: (item: Item) => number = () => 1;
   #paintedRows = 0;
+  /** Null if they are those of `paintedItems`. */
+  #paintedEdges: readonly Item[] | null = null;
 
   get #all(): readonly Item[] {
     return this.#collector.items;
@@ -219,7 +235,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     if (direction === 1) this.#extend();
     const { items = [], cursorIndex = null } = this.#paused ?? {};
     if (cursorIndex === null) return;
-    const edgeId = this.paintedItems.at(direction === 1 ? -1 : 0)?.id;
+    const edgeId = (this.#paintedEdges ?? this.paintedItems).at(direction === 1 ? -1 : 0)?.id;
     const edge = edgeId === undefined ? cursorIndex : firstPlace(items, ({ id }) => id >= edgeId);
     // After several keys without a paint, the cursor is beyond the edge. The edge's item stays, as it may be cut.
     const from = (direction === 1 ? Math.max : Math.min)(edge, cursorIndex);
@@ -257,7 +273,7 @@ export class ListWindow<Item extends { readonly id: number }> {
     const placeOf = (wanted: Item | undefined): number =>
       this.#paused?.items.findIndex(({ id }) => id === wanted?.id) ?? -1;
     const cursorIndex = placeOf(item);
-    const last = placeOf(this.paintedItems[Math.min(this.paintedItems.length, pageRows) - 1]);
+    const last = placeOf((this.#paintedEdges ?? this.paintedItems.slice(0, pageRows)).at(-1));
     if (this.#paused !== null && cursorIndex !== -1)
       this.#paused = { ...this.#paused, pageEnd: Math.max(cursorIndex, last) + 1, cursorIndex };
   }
@@ -305,7 +321,21 @@ export class ListWindow<Item extends { readonly id: number }> {
     this.#heightOf = (item) => Math.max(1, linesOf(item, rows).length);
     this.#paintedRows = rows;
     this.paintedItems = seen.map(({ item }) => item);
+    this.paintedIndexAt = (row) => row;
+    this.#paintedEdges = null;
     return seen.map(({ line }) => line);
+  }
+
+  /** Takes the place of `paint` for a pane that arranges the items itself. A paused page ends where that one does. */
+  notePainted({ items, edges, rows, heightOf, indexAt }: PaintedPage<Item>): void {
+    this.#heightOf = heightOf;
+    this.#paintedRows = rows;
+    this.paintedItems = items;
+    this.paintedIndexAt = indexAt;
+    this.#paintedEdges = edges;
+    const last = edges.at(-1);
+    if (this.#paused !== null && last !== undefined)
+      this.#paused.pageEnd = firstPlace(this.#paused.items, ({ id }) => id > last.id);
   }
 
   page(rows: number): WindowPage<Item> {

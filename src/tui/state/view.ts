@@ -1,7 +1,7 @@
 /** The one value that says which panes are visible, which has the focus, and where closing a pane returns to. */
 
 /** A pane that the user opens over the picture or the table. */
-export type Pane = 'charts' | 'eventLog' | 'messages' | 'slots' | 'diagram';
+export type Pane = 'charts' | 'eventLog' | 'messages' | 'slots' | 'columns' | 'diagram';
 
 /** The lists that have a filter and a search text of their own. */
 export type ListPane = 'eventLog' | 'messages';
@@ -30,7 +30,8 @@ const paneKinds: { readonly [pane in Pane]: PaneKind } = {
   eventLog: { level: 2, hasCursor: true, list: 'eventLog' },
   slots: { level: 2, hasCursor: true, list: 'eventLog' },
   messages: { level: 2, hasCursor: true, list: 'messages' },
-  diagram: { level: 3, hasCursor: true, list: null },
+  columns: { level: 3, hasCursor: true, list: 'eventLog' },
+  diagram: { level: 4, hasCursor: true, list: null },
 };
 
 export const initialView: View = { nodes: 'picture', strip: 'eventLog', stack: [], focus: 'nodes' };

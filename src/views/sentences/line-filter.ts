@@ -12,13 +12,14 @@ type LineFilter = {
 };
 
 /** A node's log has its own lines, the losses and resends between it and others, and all faults. */
+export const isInLogOf = (line: EventLogLine, node: NodeId): boolean =>
+  line.node === node || line.isFault === true || line.peers?.includes(node) === true;
+
 export function lineMatcher({ filter, level, node }: LineFilter): (line: EventLogLine) => boolean {
   const hasText = textMatcher(filter, lineHasWords);
   const least = sentenceLevels.indexOf(level);
   return (line) =>
-    sentenceLevels.indexOf(shownLevelOf(line)) >= least &&
-    (node === null || line.node === node || line.isFault === true || line.peers?.includes(node) === true) &&
-    hasText(line);
+    sentenceLevels.indexOf(shownLevelOf(line)) >= least && (node === null || isInLogOf(line, node)) && hasText(line);
 }
 
 function shownLevelOf({ level, isOwnWork, isLoss, isResend, isFault }: EventLogLine): SentenceLevel {

@@ -105,7 +105,8 @@ export class MergedLines {
   /** `groupOf` can divide a group, or take a line out of it. */
   constructor(private readonly groupOf: (line: EventLogLine) => number | undefined = ({ group }) => group) {}
 
-  add(line: EventLogLine): void {
+  /** Returns the item that stands for the line. */
+  add(line: EventLogLine): EventLogLine {
     const key = this.groupOf(line);
     const group = key === undefined ? undefined : this.#groups.get(key);
     const label = line.receiver?.label ?? '';
@@ -116,7 +117,7 @@ export class MergedLines {
         this.#groups.set(key, { index, first: line, receivers, laterCount: 0, untilMs: 0, hasOtherTexts: false });
       }
       this.items.push(line);
-      return;
+      return line;
     }
     const { index, first, receivers } = group;
     const isAlike = textTo(line, '') === textTo(first, '');
@@ -128,6 +129,7 @@ export class MergedLines {
       group.hasOtherTexts ||= !isAlike;
     }
     this.items[index] = { ...first, text: mergedText(group) };
+    return this.items[index];
   }
 }
 
