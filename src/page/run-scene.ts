@@ -2,6 +2,7 @@
 import { sortAgreementFirst } from '../checker/verdict/verdict.js';
 import { pictureOf } from '../protocols/pictures.js';
 import type { PastMoment } from '../timeline/timeline.js';
+import { formatRatio } from '../faults/grammar/fault-grammar.js';
 import { hindrances } from '../tui/picture/hindrance.js';
 import type { Picture } from '../tui/picture/model.js';
 import { type Network, networkOf, visibleFlights } from '../tui/picture/network.js';
@@ -30,7 +31,7 @@ export function runSceneOf(story: RunStory, row: number, moment: PastMoment): Ru
     event: moment.event,
     picture: pictureOf(facts),
     network: networkOf(facts),
-    hindrances: hindrances(facts),
+    hindrances: [...hindrances(facts), ...lossWords(facts.cluster.lossRatio)],
     messages: visibleFlights(facts).map((flight) => ({
       key: messageKeyText(flight.key),
       text: flightText(flight, facts),
@@ -101,3 +102,6 @@ export function scenesBetween(before: RunScene, after: RunScene, story: RunStory
     return { ...scene, network: { ...scene.network, messages } };
   };
 }
+
+/** The dashboard has the loss in its first row, which a page lacks. */
+const lossWords = (ratio: number): readonly string[] => (ratio > 0 ? [`all links lose ${formatRatio(ratio)}`] : []);

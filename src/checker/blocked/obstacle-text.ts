@@ -1,7 +1,7 @@
 /** Puts an obstacle into words. */
 import { getOrAdd } from '../../collections/update.js';
 import { faultsSentence, shortFaultsSentence } from '../../views/sentences/process-sentences.js';
-import { shortOperation } from '../../views/words/log-words.js';
+import { shortOperation, withoutDiskIds } from '../../views/words/log-words.js';
 import {
   formatList,
   formatQuantity,
@@ -32,6 +32,11 @@ export function shortObstacleText(obstacle: Obstacle): string {
     return `${obstacleText(obstacle)}: press p to propose one`;
   if (obstacle.kind === 'network-faults')
     return shortFaultsSentence(obstacle.faults, (node) => obstacle.labels[node] ?? `n${node}`, 'full');
+  if (obstacle.kind === 'change-delayed') {
+    const { silent, cutOff } = obstacle;
+    const who = `${formatList(silent)} ${silent.length === 1 ? 'is' : 'are'} silent`;
+    return `${who}: the new members lack a quorum${leaderCutOffText(cutOff)}`;
+  }
   return obstacle.kind === 'decision-lost' ? allLostText : obstacleText(obstacle);
 }
 
@@ -84,8 +89,7 @@ const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<K
     `${becauseOf(barrier)}, no proposer can reach a quorum (${needed} of ${formatQuantity(total, 'acceptor')}): ` +
     reachTexts(reach, 'no acceptor').join(', '),
   'learners-separated': ({ barrier, learners }) =>
-    `${becauseOf(barrier)}, no learner${learners.length === 0 ? '' : ` (${formatList(learners)})`} can receive a ` +
-    'quorum of votes',
+    `${becauseOf(barrier)}, no learner (${formatList(learners)}) can receive a quorum of votes`,
   'clients-separated': ({ barrier, proposers }) =>
     `${becauseOf(barrier)}, only ${formatList(proposers)} can reach a quorum. But no client can reach ` +
     (proposers.length === 1 ? 'that proposer' : 'those proposers'),
@@ -114,7 +118,7 @@ const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<K
     `${separates(barrier)} ${formatList(nodes)} from the leader ${from}`,
   'no-leader': () => 'there is no leader yet, because no ballot has a quorum of promises',
   'change-delayed': ({ change, silent, cutOff }) =>
-    `the leader ${memberChangeBlockedText(shortOperation(change), silent)}${leaderCutOffText(cutOff)}`,
+    `the leader ${memberChangeBlockedText(shortOperation(withoutDiskIds(change)), silent)}${leaderCutOffText(cutOff)}`,
   'change-incomplete': ({ leaving, lacking, cutOff }) =>
     `the leader ${memberChangeIncompleteText(leaving, lacking)}${leaderCutOffText(cutOff)}`,
 
@@ -160,12 +164,16 @@ const isSomeSilent = (nodes: readonly UnavailableNode[]): boolean => nodes.some(
 /** If a node does not report to the dashboard, we cannot know whether it is available. */
 const availableWord = (nodes: readonly UnavailableNode[]): string => (isSomeSilent(nodes) ? 'reporting' : 'available');
 
-const becauseOf = (barrier: Barrier): string => `because of ${barrierWords(barrier)}`;
+const becauseOf = (barrier: Barrier): string => `because of ${barrierWords[barrier]}`;
 
-const barrierWords = (barrier: Barrier): string => (barrier === 'partition' ? 'the partition' : 'cut links');
+const barrierWords: { readonly [Kind in Barrier]: string } = {
+  partition: 'the partition',
+  'cut-links': 'cut links',
+  'partition-and-cuts': 'the partition and cut links',
+};
 
 const separates = (barrier: Barrier): string =>
-  barrier === 'partition' ? 'the partition separates' : 'cut links separate';
+  barrier === 'partition' ? 'the partition separates' : `${barrierWords[barrier]} separate`;
 
 const reachTexts = (reach: readonly Reach[], none: string): readonly string[] =>
   reach.map(({ label, reaches }) => `${label} reaches ${reaches.length === 0 ? none : formatList(reaches)}`);
@@ -173,7 +181,7 @@ const reachTexts = (reach: readonly Reach[], none: string): readonly string[] =>
 const leaderCutOffText = (cutOff: CutOff | null): string =>
   cutOff === null
     ? ''
-    : `. Because of ${barrierWords(cutOff.barrier)}, ` +
+    : `. Because of ${barrierWords[cutOff.barrier]}, ` +
       `the leader ${cutOff.from} cannot reach ${formatList(cutOff.nodes)}`;
 
 function tooFewMembersText({ unavailable, able, total, needed, answer }: ObstacleOf<'too-few-members'>): string {

@@ -1,5 +1,5 @@
 /** Finds the obstacles that several protocols share: unavailable nodes, duelling leaders, partitions and cut links. */
-import { canReach } from '../../faults/rules.js';
+import { arePartitioned, canReach } from '../../faults/rules.js';
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
@@ -36,7 +36,17 @@ export const labelInView = ({ nodes, logView }: ClusterView, node: NodeId): stri
 export const allMessagesLost = ({ lossRatio }: ClusterView): Obstacle | null =>
   lossRatio >= 1 ? { kind: 'all-lost' } : null;
 
-export const barrierOf = ({ groups }: FaultSettings): Barrier => (groups.length > 0 ? 'partition' : 'cut-links');
+type Nodes = readonly { readonly node: NodeId }[];
+
+/** What stands between `some` and `others`. A cut counts only where no partition separates its ends anyway. */
+export function barrierBetween(settings: FaultSettings, some: Nodes, others: Nodes): Barrier {
+  const broken = some
+    .flatMap((one) => others.map((other) => [one.node, other.node] as const))
+    .filter(([one, other]) => one !== other && !(canReach(settings, one, other) && canReach(settings, other, one)));
+  const partitioned = broken.filter(([one, other]) => arePartitioned(settings.groups, one, other));
+  if (partitioned.length === 0) return 'cut-links';
+  return partitioned.length === broken.length ? 'partition' : 'partition-and-cuts';
+}
 
 /** Finds how a partition or cut links prevent a decision although enough nodes are available. */
 export function separationOf(settings: FaultSettings, able: AvailableNodes): Obstacle | null {
@@ -44,18 +54,22 @@ export function separationOf(settings: FaultSettings, able: AvailableNodes): Obs
   const { proposers, acceptors, learners, clients, acceptorCount, quorum } = able;
   const answering = (proposer: LabelledNode): readonly LabelledNode[] =>
     acceptors.filter((acceptor) => hears(proposer, acceptor) && hears(acceptor, proposer));
-  const barrier = barrierOf(settings);
   const capable = proposers.filter((proposer) => answering(proposer).length >= quorum);
   if (capable.length === 0) {
     const reach = proposers.map((proposer) => ({ label: proposer.label, reaches: labelsOf(answering(proposer)) }));
+    const barrier = barrierBetween(settings, proposers, acceptors);
     return { kind: 'proposers-separated', barrier, reach, total: acceptorCount, needed: quorum };
   }
   const learns = (learner: LabelledNode): boolean =>
     acceptors.filter((acceptor) => hears(acceptor, learner)).length >= quorum ||
     capable.some((proposer) => hears(proposer, learner));
-  if (!learners.some(learns)) return { kind: 'learners-separated', barrier, learners: labelsOf(learners) };
+  if (learners.length > 0 && !learners.some(learns)) {
+    const barrier = barrierBetween(settings, learners, [...acceptors, ...capable]);
+    return { kind: 'learners-separated', barrier, learners: labelsOf(learners) };
+  }
   const submits = (client: LabelledNode): boolean => capable.some((proposer) => hears(client, proposer));
   if (clients.length === 0 || clients.some(submits)) return null;
+  const barrier = barrierBetween(settings, clients, capable);
   return { kind: 'clients-separated', barrier, proposers: labelsOf(capable) };
 }
 

@@ -21,7 +21,7 @@ export type Unavailability =
 export type UnavailableNode = { readonly label: string; readonly why: Unavailability };
 
 /** What separates running nodes. */
-export type Barrier = 'partition' | 'cut-links';
+export type Barrier = 'partition' | 'cut-links' | 'partition-and-cuts';
 
 /** A node, and the other nodes with which it can exchange messages. */
 export type Reach = { readonly label: string; readonly reaches: readonly string[] };

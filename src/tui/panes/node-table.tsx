@@ -56,6 +56,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
     visibleLines.length < lineCount
       ? `lines ${linesAbove + 1} to ${linesAbove + visibleLines.length} of ${lineCount}`
       : '';
+  const legend = nodes.some((node) => stateCharacter(node) === 'E') ? 'E won the startup election' : '';
   const side = title.isFocused ? looks.accent : looks.faint;
   const sides = (
     <Text {...side}>
@@ -67,7 +68,7 @@ export function NodeTable({ state, facts, layout, glyphs }: Props) {
   // The rows begin on the frame's left side, where the pointer stands. So the frame costs the table only one column.
   return (
     <Box flexDirection="column" height={2 + nodeTable.rows}>
-      <Row text={frameTop(title)} />
+      <Row text={frameTop({ ...title, rightText: legend })} />
       <Box position="absolute" marginTop={1} width={width} justifyContent="space-between">
         {sides}
         {sides}

@@ -7,7 +7,7 @@ import type { Message } from '../../paxos/message.js';
 import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { currentWaits, countdownLabel } from '../../views/cluster/waits.js';
-import type { NodeView, ProcessState } from '../../views/trace/node-view.js';
+import { hasLostVote, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
 import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
 import { worstFaultText } from '../parts/column.js';
 import type { RunFacts } from '../state/facts.js';
@@ -42,7 +42,17 @@ export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): C
   const look = presence === 'dead' ? 'bad' : presence === 'absent' ? 'dim' : 'warn';
   const trouble = word === undefined ? null : span(word, look);
   const side = sideOf(node.node, facts.cluster.faultSettings?.groups ?? []);
-  return { standing: null, isLeader: false, ...content, node: node.node, name: node.label, presence, trouble, side };
+  return {
+    standing: null,
+    isLeader: false,
+    ...content,
+    node: node.node,
+    name: node.label,
+    presence,
+    hasLostVote: hasLostVote(node, facts.cluster),
+    trouble,
+    side,
+  };
 }
 
 /** A single group is cut off from nobody. */

@@ -1,18 +1,15 @@
 /** A few words for the picture's frame on what holds the cluster up. They add to the header, and repeat nothing. */
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
-import { formatRatio } from '../../faults/grammar/fault-grammar.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 
 /** Returns the most telling words first. */
 export function hindrances(facts: RunFacts): readonly string[] {
   const { obstacle } = facts.verdict;
-  const { lossRatio, faultSettings } = facts.cluster;
+  const { faultSettings } = facts.cluster;
   const sides = (faultSettings?.groups ?? []).map((nodes) => nodes.map((node) => nodeLabelIn(facts, node)).join(' '));
-  return [
-    obstacle && quorumWords(obstacle),
-    sides.length > 0 ? `partition ${sides.join(' | ')}` : null,
-    lossRatio > 0 ? `all links lose ${formatRatio(lossRatio)}` : null,
-  ].filter((words) => words !== null);
+  return [obstacle && quorumWords(obstacle), sides.length > 0 ? `partition ${sides.join(' | ')}` : null].filter(
+    (words) => words !== null,
+  );
 }
 
 function quorumWords(obstacle: Obstacle): string | null {

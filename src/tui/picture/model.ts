@@ -62,6 +62,8 @@ export type Card = {
   readonly name: string;
   /** 'absent' is a node that has not started, or does not report. */
   readonly presence: 'up' | 'paused' | 'dead' | 'absent';
+  /** Whether the node has lost the disk with which it could vote or propose. */
+  readonly hasLostVote?: boolean;
   /** What is wrong with the node, such as "killed" or "loss 20%". */
   readonly trouble: Span | null;
   /** What the user has asked for, such as "killing…", until the trace shows it. It comes before every other word. */

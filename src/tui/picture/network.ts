@@ -28,6 +28,8 @@ export type Network = {
   hasLoss(node: NodeId): boolean;
   /** The links of the node that lose everything, such as "cut to a2"; null if there are none. */
   cutTextOf(node: NodeId): string | null;
+  /** Whether a rule loses or holds all messages between two nodes, in either direction. */
+  isSevered(one: NodeId, other: NodeId): boolean;
   /** The node's messages a second, if they are too fast to follow; else 0. */
   rateOf(node: NodeId, direction: 'in' | 'out'): number;
 };
@@ -59,13 +61,17 @@ export function networkOf(facts: RunFacts): Network {
 export function faultMarksOf(
   rules: readonly FaultRule[],
   nameOf: (node: NodeId) => string,
-): Pick<Network, 'isLossy' | 'hasLoss' | 'cutTextOf'> {
+): Pick<Network, 'isLossy' | 'hasLoss' | 'cutTextOf' | 'isSevered'> {
   const lossy = rules.filter((rule) => !isCut(rule) && (rule.lossRatio > 0 || rule.burst !== null));
   const cuts = rules.filter(isCut);
+  const stopping = rules.filter(({ types, lossRatio, isHeld }) => types === null && (lossRatio >= 1 || isHeld));
+  const isStopped = (from: NodeId, to: NodeId): boolean =>
+    stopping.some((rule) => (rule.from ?? from) === from && (rule.to ?? to) === to);
   return {
     isLossy: lossy.some(({ from, to }) => from === null && to === null),
     hasLoss: (node) => lossy.some(({ from, to }) => (from ?? to) === node),
     cutTextOf: (node) => (cuts.length === 0 ? null : cutText(node, cuts, nameOf)),
+    isSevered: (one, other) => one !== other && (isStopped(one, other) || isStopped(other, one)),
   };
 }
 
@@ -97,6 +103,8 @@ export function visibleFlights(facts: RunFacts): readonly Flight[] {
   const isVisible = (flight: Flight): boolean => {
     const { state, durationMs, to } = flight;
     if (state === 'held') return true;
+    // Until a value is chosen, queries find nothing, and would crowd out the ballots.
+    if (flight.message.type === 'query' && cluster.chosenProposal === null && !isStill) return false;
     if (durationMs < visibleFlightMinMs && !isStill) return false;
     const ageMs = flightStateAgeMs(flight, cluster, elapsedMs);
     // In a scenario, a message takes no time, but waits for its command however long. Each command is one instant.

@@ -1,19 +1,21 @@
 /** Draws a partition as walls across the network, with each side's count and whether it has a quorum. */
-import type { NodeId } from '../../paxos/ballot.js';
 import { formatCount } from '../../views/words/words.js';
 import { widthOf } from '../terminal/width.js';
 import type { Arrangement, Wall } from './arrange.js';
 import type { Grid } from './grid.js';
 import type { Card, Picture } from './model.js';
+import type { Network } from './network.js';
+
+type Scene = { readonly picture: Picture; readonly arrangement: Arrangement; readonly network: Network };
 
 /** @param crossing What the network has in a row. A path that passes a wall, and a wire that ends there, stay whole. */
 export function paintWalls(
   grid: Grid,
-  { picture, arrangement }: { readonly picture: Picture; readonly arrangement: Arrangement },
+  scene: Scene,
   crossing: (y: number) => { readonly isLit: boolean; readonly hasWire: boolean },
 ): void {
-  const { walls, networkX } = arrangement;
-  const cards = picture.groups.flatMap((group) => group.cards);
+  const { walls, networkX } = scene.arrangement;
+  const cards = scene.picture.groups.flatMap((group) => group.cards);
   // Nodes that are on no side reach all others through a gate.
   const hasGate = cards.some(({ side }) => side === null);
   for (const wall of walls) {
@@ -24,14 +26,18 @@ export function paintWalls(
     if (toX > networkX) grid.fill(networkX + gap, toX, y, stroke, look);
     const { isLit, hasWire } = crossing(y);
     if (!hasGate && !isLit && !hasWire) grid.fill(networkX, networkX, y, '╪', look);
-    const sideTexts = (side: number | null): readonly string[] => describeSide(side, cards, picture);
+    const sideTexts = (side: number | null): readonly string[] => describeSide(side, cards, scene);
     const texts = wallTexts(sideTexts(above), above === null ? [] : sideTexts(below), wall, networkX);
     for (const { text, x } of texts) grid.put(x, y, text, look);
   }
 }
 
-/** Texts about a side, the longest first. Only nodes that run count, and those on no side count for every side. */
-function describeSide(side: number | null, cards: readonly Card[], { quorums }: Picture): readonly string[] {
+/**
+ * Texts about a side, the longest first. They count the most running voters that one proposer of the side reaches.
+ * Nodes on no side count for every side.
+ */
+function describeSide(side: number | null, cards: readonly Card[], { picture, network }: Scene): readonly string[] {
+  const { quorums } = picture;
   if (side === null) return ['in no group: they reach all sides', 'reach all sides', 'reach all'];
   const running = cards.filter((card) => card.presence === 'up');
   if (quorums === undefined) {
@@ -39,12 +45,15 @@ function describeSide(side: number | null, cards: readonly Card[], { quorums }: 
     return [`${formatCount(count, 'node')} up`, `${count}`];
   }
   const { voters, phase1, phase2, proposers = voters } = quorums;
-  const countOf = (nodes: readonly NodeId[]): number =>
-    running.filter((card) => (card.side ?? side) === side && nodes.includes(card.node)).length;
-  const count = countOf(voters);
+  const able = running.filter((card) => (card.side ?? side) === side && !card.hasLostVote).map(({ node }) => node);
+  const ableVoters = able.filter((node) => voters.includes(node));
+  const counts = able
+    .filter((node) => proposers.includes(node))
+    .map((proposer) => ableVoters.filter((voter) => !network.isSevered(proposer, voter)).length);
+  const count = counts.length === 0 ? ableVoters.length : Math.max(...counts);
   const phases = [phase1, phase2].flatMap((needed, index) => (count >= needed ? [index + 1] : []));
   const quorum = phases.length === 2 ? 'quorum' : `only phase ${phases[0]}`;
-  const verdict = phases.length === 0 ? 'no quorum' : countOf(proposers) === 0 ? 'no proposer' : quorum;
+  const verdict = phases.length === 0 ? 'no quorum' : counts.length === 0 ? 'no proposer' : quorum;
   return [
     `${count} of ${voters.length} voters, ${verdict}`,
     `${count} of ${voters.length}, ${verdict}`,

@@ -127,6 +127,7 @@ function friendCard(friend: PlayNode, state: PlayState): Card {
     node,
     name,
     presence: processState === 'gone' ? 'dead' : processState,
+    hasLostVote: friend.mustAbstain,
     trouble: troubleOf(friend),
     standing: standingOf(friend),
     isLeader: false,

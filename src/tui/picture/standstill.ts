@@ -6,7 +6,8 @@ import { lacksAcceptors, obstacleCause, quorumLossText } from '../../checker/blo
 import type { Obstacle } from '../../checker/verdict/obstacle.js';
 import { protocolLayouts } from '../../protocols/layouts.js';
 import type { DecidingRun, DecisionState } from '../../views/cluster/outcome.js';
-import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { type ClusterView, hasLostVote, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { withoutDiskIds } from '../../views/words/log-words.js';
 import { waitingRequests } from './waiting.js';
 
 /** Returns the badge that takes the place of `state`, or null if `state` stays. */
@@ -30,9 +31,13 @@ function needsRepair(obstacle: Obstacle, request: ClientRequest | null, run: Dec
   const { cluster } = run;
   const links = linksOf(cluster);
   if (obstacle.kind === 'stall' || obstacle.kind === 'lying-disk') return true;
-  if (obstacle.kind === 'change-delayed' && obstacle.change === request?.text) {
+  if (obstacle.kind === 'change-delayed' && withoutDiskIds(obstacle.change) === withoutDiskIds(request?.text ?? '')) {
+    const { leader } = cluster;
     const silent = [...cluster.nodes.values()].filter(({ label }) => obstacle.silent.includes(label));
-    return silent.every(({ node, label }) => !links.runs(node) || obstacle.cutOff?.nodes.includes(label));
+    const mayReply = (each: NodeView): boolean =>
+      leader === null ||
+      (!hasLostVote(each, cluster) && links.answers(leader, each.node, ['heartbeat', 'replica-status']));
+    if (!silent.some(mayReply)) return true;
   }
   return protocolViews[cluster.protocol].prospects?.mayAnswer(request, run, links) !== true;
 }
@@ -43,6 +48,8 @@ function isOrdinary(obstacle: Obstacle, { nodes }: ClusterView): boolean {
   switch (obstacle.kind) {
     case 'duel':
       return true;
+    case 'no-value':
+      return false;
     case 'bootstrap':
       return isWhole && obstacle.cutOff === null;
     case 'members-unknown':

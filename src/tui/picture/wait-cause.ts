@@ -3,7 +3,8 @@ import { hasFaults } from '../../views/trace/news.js';
 import { getOrAdd } from '../../collections/update.js';
 import { type Fault, includesLink } from '../../faults/grammar/fault.js';
 import { stepDelayMsOf } from '../../faults/grammar/node-fault-kinds.js';
-import { arePartitioned } from '../../faults/rules.js';
+import { arePartitioned, withLossRatio } from '../../faults/rules.js';
+import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { protocolViews } from '../../protocols/views.js';
 import { type Need, needOfAll } from '../../views/cluster/awaited.js';
@@ -40,11 +41,15 @@ const processPredicates: { readonly [State in Exclude<ProcessState, 'up'>]: Pred
 };
 
 /** `request` is null if the trace has only counts. */
-export function waitCause(request: ClientRequest | null, moment: Moment): WaitCause {
+export function waitCause(
+  request: ClientRequest | null,
+  moment: Moment,
+  settings: FaultSettings | null = moment.cluster.faultSettings,
+): WaitCause {
   const { cluster } = moment;
   const { stage, needs, isFailure = false, remark = '' } = protocolViews[cluster.protocol].awaited(request, moment);
   const nodes = [...cluster.nodes.values()];
-  const networkFaults = cluster.faultSettings === null ? [] : listNetworkFaults(cluster.faultSettings);
+  const networkFaults = settings === null ? [] : listNetworkFaults(settings);
   const isHealthy = (node: NodeView, need: Need): boolean =>
     predicateOf(node, moment) === null && !networkFaults.some((fault) => hinders(fault, node.node, need));
   // A fault is no cause as long as enough others are healthy.
@@ -62,6 +67,13 @@ export function waitCause(request: ClientRequest | null, moment: Moment): WaitCa
     texts: [joined([gist, remark]) || unhinderedText(moment), ...shorter.filter(Boolean)],
     isTrouble: isFailure || faults !== '',
   };
+}
+
+/** Whether nothing would be in the requests' way without the loss on all links. */
+export function isOnlyLossInTheWay(moment: Moment): boolean {
+  const { faultSettings, lossRatio } = moment.cluster;
+  if (faultSettings === null || lossRatio === 0) return false;
+  return !waitCause(null, moment, { ...faultSettings, rules: withLossRatio(faultSettings.rules, null, 0) }).isTrouble;
 }
 
 /** The first row may show a fault that the request can do without. This must not seem to deny it. */

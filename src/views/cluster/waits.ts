@@ -110,8 +110,10 @@ export function waitText({ timer, countdown, leftMs }: CurrentWait, lengthMax: n
   const seconds = `${secondsLeft(leftMs)}s`;
   const retry = /retry|resend/.test(timer.type) ? [`retry ${seconds}`] : [];
   const fitting = [`${countdownWords(countdown)} ${time}`, ...retry].find(({ length }) => length <= lengthMax);
-  // If every form above is too long, "asks in 6 s" becomes "in 6 s". Any other countdown becomes "wait 6s".
-  return fitting ?? (countdown.kind === 'ask' && countdown.target === undefined ? `in ${time}` : `wait ${seconds}`);
+  // If every form above is too long, "asks in 6 s" becomes "asks 6s". Any other countdown becomes "wait 6s".
+  return (
+    fitting ?? (countdown.kind === 'ask' && countdown.target === undefined ? `asks ${seconds}` : `wait ${seconds}`)
+  );
 }
 
 /** `isPredicate` says whether the text goes on from the names: "retries in 6 s" does, "election in 6 s" does not. */

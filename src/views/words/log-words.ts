@@ -50,6 +50,9 @@ export function formatBatch(
 export const wholeOperation = (operation: Text): Text =>
   operation.replace(/[. ]{4,}$/, '…').replace(/:([0-9a-f]{4})[0-9a-f]{12}\b/g, ':$1…');
 
+/** A membership change without the disk ids that the leader adds to it. */
+export const withoutDiskIds = (change: Text): Text => change.replace(/:[0-9a-f]{16}\b/g, '').replace(/\s+/g, ' ');
+
 /** Like `wholeOperation`, but truncated if it is too long. */
 export function shortOperation(operation: Text): Text {
   return limitTextLength(wholeOperation(operation), shownOperationLengthMax);

@@ -155,7 +155,7 @@ test.each<[string, Plan['requests'], readonly string[]]>([
   ['replicas', [[20_000, { type: 'kill', node: nodeId(0) }]], []],
   ['replicas', [0, 1].map((id) => [20_000, { type: 'kill', node: nodeId(id) }]), ['1 of 3 can vote, 2 needed']],
   ['run3', [1, 2].map((id) => [1_000, { type: 'kill', node: nodeId(id) }]), ['1 of 3 can vote, 2 needed']],
-  ['run3', [[9_000, { type: 'loss', node: null, lossRatio: 0.3 }]], ['all links lose 30 %']],
+  ['run3', [[9_000, { type: 'loss', node: null, lossRatio: 0.3 }]], []],
   ['run3', [[9_000, { type: 'faults', rules: [], groups: [[nodeId(1)], [a2, nodeId(3)]] }]], ['partition a1 | a2 a3']],
 ])('after %s with %j, the frame says %j', { tags: 'slow' }, async (preset, requests = [], words) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs: 23_000, requests })));

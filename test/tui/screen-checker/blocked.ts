@@ -34,7 +34,7 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   );
 }
 
-function requestsIn({ sorted }: Frame): readonly Request[] {
+export function requestsIn({ sorted }: Frame): readonly Request[] {
   const { requests, preset } = recount(sorted);
   if (preset.configuration.log === undefined) {
     const decree = sorted.findLast((record) => record.kind === 'decree')?.decree ?? 0;

@@ -2,7 +2,7 @@
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
 import type { Obstacle } from '../../../checker/verdict/obstacle.js';
-import { barrierOf, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import { barrierBetween, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
 import type { MulticastSettings } from '../../../paxos/settings/groups.js';
 import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
@@ -23,15 +23,15 @@ export class BroadcastObstacles {
   obstacle(view: ClusterView, context: ObstacleContext): Obstacle | null {
     return this.slots.obstacle(
       view,
-      ({ configuration }) => this.#obstacle(view, multicastSettingsOf(configuration)),
+      ({ configuration }) => this.#obstacle(view, multicastSettingsOf(configuration), context),
       context,
     );
   }
 
-  #obstacle(view: ClusterView, multicast: MulticastSettings): Obstacle | null {
+  #obstacle(view: ClusterView, multicast: MulticastSettings, { clients }: ObstacleContext): Obstacle | null {
     const isHeard = [...view.nodes.values()].some(({ processState }) => processState !== 'unheard');
     if (!isHeard) return { kind: 'no-node-reports' };
-    return this.#missingNodes(view, multicast) ?? this.slots.duel(view) ?? this.slots.missingLeader();
+    return this.#missingNodes(view, multicast) ?? this.slots.duel(view, clients) ?? this.slots.missingLeader();
   }
 
   /**
@@ -65,7 +65,7 @@ export class BroadcastObstacles {
       reaches: labelsOf(able.filter(({ node }) => canReachEachOther(faultSettings, proposer.node, node))),
     }));
     if (reach.some(({ reaches }) => reaches.length >= quorum)) return null;
-    const barrier = barrierOf(faultSettings);
+    const barrier = barrierBetween(faultSettings, ableProposers, able);
     return { kind: 'broadcast-proposers-separated', barrier, reach, total: acceptorsMax, needed: quorum };
   }
 
@@ -87,7 +87,7 @@ export class BroadcastObstacles {
       const reached = membersReachedBy(faultSettings, node, able);
       if (reached.length === able.length) continue;
       const hasDecision = reached.some((acceptor) => (nodes.get(acceptor)?.replica?.decidedBelow ?? 0) > slot);
-      const barrier = barrierOf(faultSettings);
+      const barrier = barrierBetween(faultSettings, [{ node }], able);
       if (!hasDecision) return { kind: 'learner-lacks-decision', barrier, learner: label, slot };
       if (slot > 0 || reached.length >= quorum) continue;
       const reaches = reached.map((acceptor) => labelInView(view, acceptor));

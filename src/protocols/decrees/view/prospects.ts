@@ -58,6 +58,13 @@ const votersOf = ({ cluster }: ShownRun): readonly NodeView[] =>
 const hasValue = (proposer: NodeId, { cluster }: ShownRun): boolean =>
   cluster.activity?.progressOf(proposer).proposing?.decree === cluster.decree;
 
+/** Whether the client has submitted a value for this decree, or its preset has one for it. */
+function maySubmit(client: NodeId, { cluster: { nodes, preset } }: ShownRun): boolean {
+  const own = nodes.get(client);
+  const isPlanned = preset?.clients.some(({ node, value }) => node === client && value !== null) === true;
+  return own !== undefined && (own.submittedValue !== null || (isPlanned && !own.isPresetValueWithheld));
+}
+
 const isSame = (one: Ballot | null | undefined, other: Ballot | null): boolean =>
   one != null && other !== null && compareBallots(one, other) === 0;
 
@@ -82,7 +89,7 @@ function mayDecide(proposer: NodeId, run: ShownRun, links: Links): boolean {
   const getsValue =
     hasValue(proposer, run) ||
     promising.some(({ acceptedProposal }) => acceptedProposal !== null) ||
-    nodesAs('client', run).some((client) => links.passes(client, proposer, 'request'));
+    nodesAs('client', run).some((client) => maySubmit(client, run) && links.passes(client, proposer, 'request'));
   if (!getsValue || !reachesQuorum({ node: proposer, of: 'promises', ballot }, promising, run)) return false;
   return [proposer, ...nodesAs('learner', run)].filter(links.runs).some((counter) => {
     const voting = voters.filter(

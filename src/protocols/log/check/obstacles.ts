@@ -7,7 +7,7 @@ import { isMembersOperation } from '../core/membership/membership.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
 import type { CutOff, Obstacle } from '../../../checker/verdict/obstacle.js';
-import { barrierOf, labelInView, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import { barrierBetween, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
 import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import {
@@ -79,7 +79,7 @@ export class LogObstacles {
       this.#bootstrap(view) ??
       this.#missingMembers(view) ??
       this.#separation(view, clients) ??
-      this.slots.duel(view) ??
+      this.slots.duel(view, clients) ??
       this.slots.missingLeader() ??
       (view.leader === null ? null : (this.#delayedChange(view) ?? this.#unfinishedChange(view)))
     );
@@ -154,7 +154,6 @@ export class LogObstacles {
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
     const next = this.#nextOf(view);
     const label = (node: NodeId): string => labelInView(view, node);
-    const barrier = barrierOf(faultSettings);
     for (const { from, members, quorums } of configurationsInUse(this.slots.configurations, next)) {
       const able = members.filter(({ node, disk }) => unavailableReason(nodes.get(node), disk) === null);
       const needed = Math.max(quorums.phase1, quorums.phase2);
@@ -164,12 +163,18 @@ export class LogObstacles {
         label: label(node),
         reaches: (reached[index] ?? []).filter((other) => other !== node).map(label),
       }));
+      const barrier = barrierBetween(faultSettings, able, able);
       return { kind: 'members-separated', barrier, slot: Math.max(next, from), reach, total: members.length, needed };
     }
     const { leader } = view;
     if (leader === null || nodes.get(leader)?.processState !== 'up') return null;
     const apart = clients.filter((client) => !this.#isHeard(view, faultSettings, client, leader));
     if (apart.length === 0) return null;
+    const barrier = barrierBetween(
+      faultSettings,
+      [{ node: leader }],
+      apart.map((node) => ({ node })),
+    );
     return { kind: 'leader-separated', barrier, from: label(leader), nodes: apart.map(label) };
   }
 
@@ -191,6 +196,8 @@ function cutOffFrom(view: ClusterView, from: NodeId | null, awaited: readonly No
   if (faultSettings === null || from === null) return null;
   const nodes = awaited
     .filter((node) => view.nodes.get(node)?.processState === 'up' && !canReachEachOther(faultSettings, from, node))
-    .map((node) => labelInView(view, node));
-  return nodes.length === 0 ? null : { barrier: barrierOf(faultSettings), from: labelInView(view, from), nodes };
+    .map((node) => ({ node, label: labelInView(view, node) }));
+  if (nodes.length === 0) return null;
+  const barrier = barrierBetween(faultSettings, [{ node: from }], nodes);
+  return { barrier, from: labelInView(view, from), nodes: labelsOf(nodes) };
 }

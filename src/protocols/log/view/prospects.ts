@@ -10,6 +10,7 @@ import { membershipStatusOf } from '../../../views/trace/node-view.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import { ableVoters, appliedBelow, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
 import { slotQuorums } from '../../slots/view/standing.js';
+import { isMembersOperation } from '../core/membership/membership.js';
 
 /** Each frame searches so many of the newest slots for the commands that wait. */
 const searchedSlotsMax = 64;
@@ -19,7 +20,7 @@ export const logProspects: Prospects = {
     if (!mayBootstrap(run, links)) return false;
     const leaders = ableVoters(run).filter((node) => mayLead(node, run, links) || mayResume(node, run));
     return waitingClients(request, run).some((client) =>
-      slotsOfWaiting(client, request, run).some((slot) => mayBeServed({ client, slot, leaders }, run, links)),
+      slotsOfWaiting(client, request, run).some((placed) => mayBeServed({ ...placed, client, leaders }, run, links)),
     );
   },
 
@@ -54,27 +55,32 @@ function mayBootstrap(run: DecidingRun, links: Links): boolean {
 const mayResume = (node: NodeId, { cluster }: DecidingRun): boolean =>
   cluster.nodes.get(node)?.replica?.hasLed === true;
 
-/** The slots of the client's waiting requests, or of `only`. Null stands for requests without a known slot. */
-function slotsOfWaiting(client: NodeId, only: ClientRequest | null, run: DecidingRun): readonly (number | null)[] {
+/** `slot` is null if it is not known. */
+type Placed = { readonly slot: number | null; readonly isChange: boolean };
+
+/** The slots of the client's waiting requests, or of `only`. */
+function slotsOfWaiting(client: NodeId, only: ClientRequest | null, run: DecidingRun): readonly Placed[] {
   const { slots, cluster } = run;
   const typed = typedCommandOf(only, run);
-  if (typed !== null) return [typed.slot];
-  const found = new Map<number, number>();
+  if (typed !== null) return [{ slot: typed.slot, isChange: isMembersOperation(only?.text ?? '') }];
+  const found = new Map<number, Placed>();
   const last = slots.lastSlot ?? -1;
   for (let slot = last; slot > last - searchedSlotsMax && slot >= slots.firstSlot; slot--) {
     const view = slots.slotAt(slot);
     for (const { session, sequence, operation } of commandsOf((view && currentProposal(view)?.value) ?? '') ?? []) {
       const request = slots.clientOf(session) === client ? cluster.requests.waitingAs(client, sequence) : null;
-      if (request?.text === operation && (only === null || only.id === request.id)) found.set(request.id, slot);
+      if (request?.text === operation && (only === null || only.id === request.id))
+        found.set(request.id, { slot, isChange: isMembersOperation(operation) });
     }
   }
   const count = only === null ? cluster.requests.countsOf(client).waiting : 1;
-  return [...new Set(found.values()), ...(found.size < Math.max(1, count) ? [null] : [])];
+  const bySlot = new Map([...found.values()].map((placed) => [placed.slot, placed]));
+  return [...bySlot.values(), ...(found.size < Math.max(1, count) ? [{ slot: null, isChange: false }] : [])];
 }
 
-type Service = { readonly client: NodeId; readonly slot: number | null; readonly leaders: readonly NodeId[] };
+type Service = Placed & { readonly client: NodeId; readonly leaders: readonly NodeId[] };
 
-function mayBeServed({ client, slot, leaders }: Service, run: DecidingRun, links: Links): boolean {
+function mayBeServed({ client, slot, isChange, leaders }: Service, run: DecidingRun, links: Links): boolean {
   const replicas = nodesAs('replica', run);
   const voters = ableVoters(run);
   /** Directly, or through a replica that forwards. */
@@ -103,6 +109,7 @@ function mayBeServed({ client, slot, leaders }: Service, run: DecidingRun, links
     return heard.some(
       (node) => (isReached(node, 'client-request') && mayDecide(node)) || (isReached(node, 'read') && mayRead(node)),
     );
-  // Any replica answers a command that it has applied, even without a quorum.
-  return heard.some(mayDecide) || replicas.some((node) => appliedBelow(node, run) > slot && isHeard(node));
+  // Any replica answers a command that it has applied, even without a quorum. Only a leader answers a change of members.
+  const answering = isChange ? leaders.filter((node) => mayLead(node, run, links) || mayRead(node)) : replicas;
+  return heard.some(mayDecide) || answering.some((node) => appliedBelow(node, run) > slot && isHeard(node));
 }

@@ -40,6 +40,8 @@ export class SlotObstacles {
   fold(record: TraceRecord): void {
     if (record.kind === 'step') this.#step(record);
     else if (record.kind === 'facts') this.#facts(record);
+    // A leader that a fault has replaced is pre-empted when it returns. That is no duel, however often it happens.
+    else if (record.kind === 'faults' || record.kind === 'process') this.#endDuel();
   }
 
   /**
@@ -113,8 +115,9 @@ export class SlotObstacles {
     this.rivals.add(by);
   }
 
-  duel(view: ClusterView): Obstacle | null {
-    if (this.preemptions < duelPreemptionsMin) return null;
+  /** No slot is stuck unless a client waits. */
+  duel(view: ClusterView, waitingClients: readonly NodeId[]): Obstacle | null {
+    if (waitingClients.length === 0 || this.preemptions < duelPreemptionsMin) return null;
     return duel(view, this.nextSlot, this.rivals, this.ballots);
   }
 

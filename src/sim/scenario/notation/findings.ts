@@ -1,5 +1,5 @@
 /** The notation of the commands `verdict` and `obstacle`: a kind, then fields as NAME=VALUE. */
-import type { Obstacle, Reach, UnavailableNode } from '../../../checker/verdict/obstacle.js';
+import type { Barrier, Obstacle, Reach, UnavailableNode } from '../../../checker/verdict/obstacle.js';
 import { subject, type Verdict, type Violation } from '../../../checker/verdict/verdict.js';
 import { type NodeLabel, operationTerm } from './terms.js';
 
@@ -72,13 +72,14 @@ function fieldsOf(it: Obstacle): Fields {
     case 'proposers-separated':
     case 'members-separated':
     case 'broadcast-proposers-separated': {
-      const { barrier: by, total, needed } = it;
+      const { total, needed } = it;
+      const by = barrierTerm(it);
       return { slot: 'slot' in it ? it.slot : null, by, ...reachFields(it.reach), total, needed };
     }
     case 'learners-separated':
-      return { by: it.barrier, learners: it.learners };
+      return { by: barrierTerm(it), learners: it.learners };
     case 'clients-separated':
-      return { by: it.barrier, proposers: it.proposers };
+      return { by: barrierTerm(it), proposers: it.proposers };
     case 'chosen-unlearned':
     case 'decision-lost':
       return { chosen: it.chosen };
@@ -87,7 +88,7 @@ function fieldsOf(it: Obstacle): Fields {
     case 'bootstrap':
       return { node: it.node, awaited: it.awaited, unreached: it.cutOff?.nodes ?? null };
     case 'leader-separated':
-      return { by: it.barrier, leader: it.from, nodes: it.nodes };
+      return { by: barrierTerm(it), leader: it.from, nodes: it.nodes };
     case 'change-delayed':
     case 'change-incomplete': {
       const cutOff = { leader: it.cutOff?.from ?? null, unreached: it.cutOff?.nodes ?? null };
@@ -96,9 +97,9 @@ function fieldsOf(it: Obstacle): Fields {
         : { leaving: it.leaving, lacking: it.lacking, ...cutOff };
     }
     case 'learner-lacks-decision':
-      return { slot: it.slot, by: it.barrier, learner: it.learner };
+      return { slot: it.slot, by: barrierTerm(it), learner: it.learner };
     case 'learner-lacks-configuration':
-      return { slot: 0, by: it.barrier, learner: it.learner, reaches: it.reaches, needed: it.needed };
+      return { slot: 0, by: barrierTerm(it), learner: it.learner, reaches: it.reaches, needed: it.needed };
     case 'all-lost':
     case 'no-winner':
     case 'no-client':
@@ -115,3 +116,7 @@ const unavailableFields = (nodes: readonly UnavailableNode[]): Fields =>
 
 const reachFields = (reach: readonly Reach[]): Fields =>
   Object.fromEntries(reach.map(({ label, reaches }) => [`${label}-reaches`, reaches.length === 0 ? 'none' : reaches]));
+
+/** The released notation has no term for both. */
+const barrierTerm = ({ barrier }: { readonly barrier: Barrier }): string =>
+  barrier === 'partition-and-cuts' ? 'partition' : barrier;

@@ -88,6 +88,7 @@ describe('why a log makes no progress', () => {
     [
       'two leaders pre-empt each other',
       (script) => {
+        script.invokes(2, 'put a 2');
         for (let round = 2; round < 6; round++) {
           const by = b(`${round}.${round % 2 === 0 ? 2 : 0}`);
           const ballot = b(`${round - 1}.${round % 2 === 0 ? 0 : 2}`);
