@@ -248,7 +248,7 @@ describe('a value that cannot get through', () => {
     await isolate(run, 'c3');
     await run.enter(['p'], '99');
     run.wait(5_000);
-    expect(run.sentence()).toBe('OPEN  99 is stuck: c3 reaches no running proposer');
+    expect(run.sentence()).toBe('BLOCKED 99  99 is stuck: c3 reaches no running proposer');
     await run.enter([':'], 'mend all');
     run.wait(60_000);
     expect(run.sentence()).toMatch(/^DECIDED 99/);

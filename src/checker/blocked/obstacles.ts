@@ -11,6 +11,8 @@ export type AvailableNodes = {
   readonly acceptors: readonly LabelledNode[];
   readonly learners: readonly LabelledNode[];
   readonly clients: readonly LabelledNode[];
+  /** What stands between proposers and acceptors, including those that are cut off from all. */
+  readonly quorumBarrier: Barrier;
   /** Number of acceptors, including those that are not running. */
   readonly acceptorCount: number;
   readonly quorum: number;
@@ -23,6 +25,10 @@ export type NodeStatus = { readonly label: string; readonly why: Unavailability 
 
 export const unavailableAmong = (nodes: readonly NodeStatus[]): readonly UnavailableNode[] =>
   nodes.flatMap(({ label, why }) => (why === null ? [] : [{ label, why }]));
+
+/** The nodes that a network without faults would make available. */
+export const intactAmong = <Node extends NodeStatus>(nodes: readonly Node[]): readonly Node[] =>
+  nodes.filter(({ why }) => why === null || why === 'cut-off');
 
 export function duel(view: ClusterView, slot: number | null, rivals: ReadonlySet<NodeId>, ballots: number): Obstacle {
   const labels = [...rivals].sort((a, b) => a - b).map((node) => labelInView(view, node));
@@ -57,7 +63,7 @@ export function separationOf(settings: FaultSettings, able: AvailableNodes): Obs
   const capable = proposers.filter((proposer) => answering(proposer).length >= quorum);
   if (capable.length === 0) {
     const reach = proposers.map((proposer) => ({ label: proposer.label, reaches: labelsOf(answering(proposer)) }));
-    const barrier = barrierBetween(settings, proposers, acceptors);
+    const barrier = able.quorumBarrier;
     return { kind: 'proposers-separated', barrier, reach, total: acceptorCount, needed: quorum };
   }
   const learns = (learner: LabelledNode): boolean =>

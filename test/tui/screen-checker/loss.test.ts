@@ -29,6 +29,8 @@ test('neither the loss nor queries push out the ballot', async () => {
 
 test('the table says what its countdowns and its E mean', async () => {
   const user = await proposeUnderLoss();
+  await command(user, 'kill a4');
+  await user.wait(20_000);
   await user.type('1');
   const screen = frameOf(user.store).rows.join('\n');
   expect(screen).toMatch(/asks \d+s/);

@@ -161,6 +161,14 @@ test.each([
   expect(frameOf(user.store).rows[1]).toContain(text);
 });
 
+test.each([
+  ['replicas', 'partition r0 r1 | r2; cut r1; p; 50'],
+  ['multicast', 'partition p1 a1 a2 | p2 a3; cut a2; p; 50'],
+  ['run3', 'partition p0 a1 a2 | a3; cut a2; p; 50'],
+])('%s blames both faults after: %s', async (target, commands) => {
+  expect(frameOf((await play(target, commands)).store).rows[1]).toContain('because of the partition and cut links');
+});
+
 test('a wall keeps the quorum that a cut leaves', async () => {
   expect(await settleAndCheck(await play('run2', 'partition p0 p1 a3 a4 | p2 a5; cut p0 -> a3'))).toEqual(['wall']);
 });

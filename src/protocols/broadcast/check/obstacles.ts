@@ -2,7 +2,13 @@
 import type { TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
 import type { Obstacle } from '../../../checker/verdict/obstacle.js';
-import { barrierBetween, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import {
+  barrierBetween,
+  intactAmong,
+  labelInView,
+  labelsOf,
+  unavailableAmong,
+} from '../../../checker/blocked/obstacles.js';
 import type { MulticastSettings } from '../../../paxos/settings/groups.js';
 import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
@@ -65,7 +71,7 @@ export class BroadcastObstacles {
       reaches: labelsOf(able.filter(({ node }) => canReachEachOther(faultSettings, proposer.node, node))),
     }));
     if (reach.some(({ reaches }) => reaches.length >= quorum)) return null;
-    const barrier = barrierBetween(faultSettings, ableProposers, able);
+    const barrier = barrierBetween(faultSettings, intactAmong(proposers), intactAmong(acceptors));
     return { kind: 'broadcast-proposers-separated', barrier, reach, total: acceptorsMax, needed: quorum };
   }
 

@@ -4,7 +4,15 @@ import type { Role } from '../../../paxos/layout.js';
 import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
 import type { Obstacle, Unavailability, UnavailableNode } from '../../../checker/verdict/obstacle.js';
-import { allMessagesLost, duel, labelsOf, separationOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import {
+  allMessagesLost,
+  barrierBetween,
+  duel,
+  intactAmong,
+  labelsOf,
+  separationOf,
+  unavailableAmong,
+} from '../../../checker/blocked/obstacles.js';
 import type { ObstacleContext, ObstacleFinder } from '../../../checker/protocol-checks.js';
 import { canReach } from '../../../faults/rules.js';
 import type { DecreeWork } from './work.js';
@@ -92,11 +100,20 @@ function separation(view: ClusterView): Obstacle | null {
   const able = (role: Role, needsSeat: boolean): readonly NodeView[] =>
     nodesWithRole(view, role).filter((node) => unavailableReason(node, needsSeat) === null);
   const acceptorCount = nodesWithRole(view, 'acceptor').length;
+  const intact = (role: Role) =>
+    intactAmong(
+      nodesWithRole(view, role).map((each) => ({
+        node: each.node,
+        label: each.label,
+        why: unavailableReason(each, true),
+      })),
+    );
   return separationOf(faultSettings, {
     proposers: able('proposer', true),
     acceptors: able('acceptor', true),
     learners: able('learner', false),
     clients: able('client', false),
+    quorumBarrier: barrierBetween(faultSettings, intact('proposer'), intact('acceptor')),
     acceptorCount,
     quorum: quorumsOf(view).phase2,
   });

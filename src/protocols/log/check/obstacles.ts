@@ -7,7 +7,13 @@ import { isMembersOperation } from '../core/membership/membership.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
 import type { CutOff, Obstacle } from '../../../checker/verdict/obstacle.js';
-import { barrierBetween, labelInView, labelsOf, unavailableAmong } from '../../../checker/blocked/obstacles.js';
+import {
+  barrierBetween,
+  intactAmong,
+  labelInView,
+  labelsOf,
+  unavailableAmong,
+} from '../../../checker/blocked/obstacles.js';
 import type { ObstacleContext } from '../../../checker/protocol-checks.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import {
@@ -163,7 +169,8 @@ export class LogObstacles {
         label: label(node),
         reaches: (reached[index] ?? []).filter((other) => other !== node).map(label),
       }));
-      const barrier = barrierBetween(faultSettings, able, able);
+      const intact = intactAmong(members.map((member) => statusOf(view, member)));
+      const barrier = barrierBetween(faultSettings, intact, intact);
       return { kind: 'members-separated', barrier, slot: Math.max(next, from), reach, total: members.length, needed };
     }
     const { leader } = view;

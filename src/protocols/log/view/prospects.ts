@@ -109,7 +109,7 @@ function mayBeServed({ client, slot, isChange, leaders }: Service, run: Deciding
     return heard.some(
       (node) => (isReached(node, 'client-request') && mayDecide(node)) || (isReached(node, 'read') && mayRead(node)),
     );
-  // Any replica answers a command that it has applied, even without a quorum. Only a leader answers a change of members.
+  // Any replica answers a command that it has applied, even without a quorum. A change of members needs a leader.
   const answering = isChange ? leaders.filter((node) => mayLead(node, run, links) || mayRead(node)) : replicas;
   return heard.some(mayDecide) || answering.some((node) => appliedBelow(node, run) > slot && isHeard(node));
 }
