@@ -4,6 +4,7 @@
  * machine's speed affects both. A SCENE is measured alone:
  * - `slow` is a load in slow motion, `loss` adds 30 % loss, and `charts` switches between the picture and the charts.
  * - `rest` is the CPU of all processes in a run that is idle, and `kill` the time until a card says "killed".
+ * - `frames` is the dashboard's CPU at rest, its answer to a kill and a key from there, and the cost of the columns.
  * - `full` runs each LOAD of full-speed.ts once, and `memory` runs it for ten minutes, in this checkout only.
  * With `none` as CHECKOUT, nothing is compared.
  * The other figures are those of the dashboard's process, which also supervises the workers.
@@ -20,6 +21,7 @@ const measuredMs = 8_000;
 /** Lets the compiler and the garbage collector finish what the start left them. */
 const settleMs = 4_000;
 const keysPerRun = 100;
+const keysAtRest = 20;
 const longRunEvents = 200_000;
 const aims = {
   cpuRatio: 1,
@@ -29,6 +31,8 @@ const aims = {
   filterRatio: 2,
   restCpuRatio: 1.15,
   killMs: 200,
+  restingScreenCpuRatio: 0.55,
+  columnsCpuRatio: 1.1,
 };
 
 type Cost = { readonly percent: number; readonly framesPerSecond: number; readonly kBPerSecond: number };
@@ -45,6 +49,11 @@ const restingRuns = [
   { preset: 'run2', settled: / all (?:learners and clients )?know/, victim: 'a3' },
   { preset: 'replicas', settled: /│ delete A +│.*\n.*│ got ok/, victim: 'r2' },
 ] as const;
+/** These never stop sending heartbeats. */
+const heartbeatRuns = [
+  restingRuns[1],
+  { preset: 'multicast', settled: /prints lines? (?:\d+ to )?200:/, victim: 'a3' },
+];
 const restMs = { settling: 3_000, measured: 7_000 };
 const killsPerRun = 5;
 
@@ -54,6 +63,7 @@ const singleScenes = new Map([
   ['slow', compareInSlowMotion],
   ['rest', compareAtRest],
   ['kill', compareKills],
+  ['frames', compareFrames],
   ['full', () => compareAtFullSpeed(root, other, loadNames)],
   ['memory', () => watchMemory(root, loadNames)],
 ]);
@@ -136,7 +146,7 @@ async function compareCharts(): Promise<void> {
 /** Gets there at full speed, which saves most of the time. */
 async function openAtRest(
   checkout: string,
-  { preset, settled }: (typeof restingRuns)[number],
+  { preset, settled }: { readonly preset: string; readonly settled: RegExp },
 ): Promise<MeasuredTerminal> {
   const terminal = openTerminal(root, [mainOf(checkout), preset, '--seed', '1', '--pace', 'full'], {
     cols: 120,
@@ -182,13 +192,7 @@ async function compareKills(): Promise<void> {
     const { ours, report } = await measurePairs(async (checkout) => {
       const terminal = await openAtRest(checkout, run);
       await terminal.answerTo(':pace normal\r', 'Pace normal.');
-      const killsMs: number[] = [];
-      while (killsMs.length < killsPerRun) {
-        await sleep(1_000);
-        killsMs.push(await terminal.killLatencyMs(run.victim));
-        await terminal.answerTo('', /2 of 3 \w+ up/);
-        await terminal.answerTo(`:restart ${run.victim}\r`, /3 of 3 \w+ up/);
-      }
+      const killsMs = await killLatenciesMs(terminal, run.victim);
       await terminal.close();
       return killsMs;
     });
@@ -197,6 +201,61 @@ async function compareKills(): Promise<void> {
     const worstMs = percentile(ours.flat(), 100);
     print(`  worst: ${worstMs.toFixed(1)} ms; aim ${aims.killMs} ms: ${verdictOf(worstMs <= aims.killMs)}`);
   }
+}
+
+async function killLatenciesMs(terminal: MeasuredTerminal, victim: string): Promise<readonly number[]> {
+  const killsMs: number[] = [];
+  while (killsMs.length < killsPerRun) {
+    await sleep(1_000);
+    killsMs.push(await terminal.killLatencyMs(victim));
+    await terminal.answerTo('', /2 of 3 \w+ up/);
+    await terminal.answerTo(`:restart ${victim}\r`, /3 of 3 \w+ up/);
+  }
+  return killsMs;
+}
+
+async function compareFrames(): Promise<void> {
+  for (const run of heartbeatRuns) {
+    const { report } = await measurePairs(async (checkout) => {
+      const terminal = await openAtRest(checkout, run);
+      await terminal.answerTo(':pace normal\r', 'Pace normal.');
+      const percent = await restingPercentOf([terminal.pid]);
+      const keysMs = await terminal.keyLatenciesMs(keysAtRest);
+      const killsMs = await killLatenciesMs(terminal, run.victim);
+      await terminal.close();
+      return { percent, keysMs, killsMs };
+    });
+    print(`${run.preset} at rest, at the default pace`);
+    report('CPU', '% of a core', ({ percent }) => percent, aims.restingScreenCpuRatio);
+    report('from a kill to its card', 'ms', ({ killsMs }) => median(killsMs), 1);
+    report('from a key to its frame', 'ms', ({ keysMs }) => median(keysMs), 1);
+  }
+  await reportColumns();
+}
+
+/** The log and the columns take turns in one run of this checkout. */
+async function reportColumns(): Promise<void> {
+  const terminal = await openAtRest(root, restingRuns[1]);
+  const percentWith = async (key: string, title: RegExp): Promise<number> => {
+    await terminal.answerTo('0', '[0 Cluster]');
+    await terminal.answerTo(key, title);
+    return (await costOf(terminal, 1_000)).percent;
+  };
+  const ofLog = () => percentWith('2', /\[2 Log\]/);
+  const ofColumns = () => percentWith('O', /\[O Columns/);
+  terminal.press('b');
+  await sleep(settleMs);
+  const pairs: { readonly log: number; readonly columns: number }[] = [];
+  while (pairs.length < Number(pairsText)) {
+    if (pairs.length % 2 === 0) pairs.push({ log: await ofLog(), columns: await ofColumns() });
+    else pairs.push({ columns: await ofColumns(), log: await ofLog() });
+  }
+  await terminal.close();
+  const text = (view: 'log' | 'columns'): string => `${median(pairs.map((pair) => pair[view])).toFixed(1)} % of a core`;
+  const ratio = median(pairs.map(({ log, columns }) => columns / log));
+  const aim = `aim ${aims.columnsCpuRatio}: ${verdictOf(ratio <= aims.columnsCpuRatio)}`;
+  print('replicas under load, at full speed');
+  print(`  CPU with the columns: ${text('columns')}, with the log ${text('log')}; ratio ${ratio.toFixed(2)}; ${aim}`);
 }
 
 async function compare(): Promise<void> {
@@ -285,8 +344,8 @@ async function measure(checkout: string): Promise<Run> {
   return { loaded, frozen, decided, keysMs };
 }
 
-async function costOf({ pid, written }: MeasuredTerminal): Promise<Cost> {
-  await sleep(settleMs);
+async function costOf({ pid, written }: MeasuredTerminal, afterMs = settleMs): Promise<Cost> {
+  await sleep(afterMs);
   const before = { ...written, cpuMs: cpuMsOf(pid), atMs: performance.now() };
   await sleep(measuredMs);
   const ms = performance.now() - before.atMs;

@@ -74,6 +74,11 @@ export class Narration {
     return this.#awaited.length > 0 && this.ending === null && !this.#isRunOver;
   }
 
+  /** Grows with each remark, with each due entry of the plan, and at the ending. */
+  get stage(): number {
+    return this.remarks.length + this.#dueEvents.length + Number(this.ending !== null);
+  }
+
   get isPlanOver(): boolean {
     return this.#plan.isOver;
   }
