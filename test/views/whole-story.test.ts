@@ -9,7 +9,7 @@ import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { lineMatcher } from '../../src/views/sentences/line-filter.js';
 import { MergedLines } from '../../src/views/sentences/repeats.js';
 import { info, textWithSubject } from '../../src/views/sentences/sentence.js';
-import { listOf } from '../../src/views/sentences/value-phrases.js';
+import { listed } from '../../src/views/sentences/value-phrases.js';
 import { presetWith } from '../tui/scene.js';
 
 async function run(name: string, untilMs: number, overrides: readonly string[] = []) {
@@ -42,7 +42,7 @@ test('a learner names the values that it prints', async () => {
 });
 
 test.each([1, 30, 3_000])('a list of values of length %i counts those that it leaves out', (length) => {
-  const { text, values = [] } = info(listOf(Array(500).fill('x'.repeat(length)), 'decided'));
+  const { text, values = [] } = info(listed(Array(500).fill('x'.repeat(length)), 'decided'));
   expect(text.length).toBeLessThan(120);
   expect(text).toMatch(new RegExp(`^"x.* and ${500 - values.length} more$`));
 });

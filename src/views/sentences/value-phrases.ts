@@ -32,7 +32,7 @@ export function summaryOf(contents: Contents): Summary {
 const listLengthMax = 100;
 
 /** Names the first values, and counts the rest, as in "57, 12, 9 and 40 more". */
-export function listOf(values: readonly Stored[], stage: ValueStage): LogPhrase {
+export function listed(values: readonly Stored[], stage: ValueStage): LogPhrase {
   const parts: LogPhrase[number][] = [];
   let length = 0;
   for (const [index, stored] of values.entries()) {

@@ -1,5 +1,5 @@
 /**
- * What one node has seen of the leadership. No effect says why a node refuses a pre-vote or steps down, so the event log
+ * What one node has seen of the leadership. No effect says why a node refuses a pre-vote or steps down, so the log
  * takes the reason from the node's earlier steps.
  */
 import { type Ballot, isSameBallot, type NodeId } from '../../../paxos/ballot.js';
