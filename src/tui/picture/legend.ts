@@ -13,6 +13,6 @@ export const pictureLegend: readonly LegendEntry[] = [
   { sample: span('(put A)', 'voted'), meaning: 'voted for, not decided' },
   { sample: span(' put A ', 'goodChip'), meaning: 'decided; red if disputed' },
   { sample: span('×12  #7'), meaning: '12 of a kind; slot 7' },
-  { sample: span('░░░░░░░', 'good'), meaning: 'slots in a snapshot' },
+  { sample: span('░░░  ·hole·'), meaning: 'a snapshot; a missed slot' },
   { sample: span('┏ a1 ━┓'), meaning: 'the selected node' },
 ];
