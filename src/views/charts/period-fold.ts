@@ -1,7 +1,9 @@
 /**
  * Divides a run into periods, and counts the answers, waits and pauses in the time of each. The rules are in
- * docs/limits.md. Events must come in the order of time, but those of one moment may come in any order. An event
- * that is late all the same is counted in the period of its time, and revises no pause and no period's beginning.
+ * docs/screen-reference.md.
+ *
+ * Events must come in the order of time, but those of one moment may come in any order. An event that is late all the
+ * same is counted in the period of its time, and revises no pause and no period's beginning.
  */
 import { firstPlace } from '../../collections/binary-search.js';
 import { type ChangeKind, faultsLeftBy, kindOfChange, type RunChange, sameGroupMs } from './changes.js';
