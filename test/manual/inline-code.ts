@@ -144,9 +144,12 @@ const ownPreset = (settings: readonly string[]) => ownPresetOf('own.mjs', ownLay
 const own = ownPreset([]);
 if (!own.ok) throw new Error(own.reason);
 const ownStart = { kind: 'run', version: 1, atMs: 0, preset: own.preset, url: null } as TraceRecord;
-const runs = [await feedAt('run3', 1_000), await feedAt('join', 5_000), feedOf([ownStart])].map((feed) =>
-  factsOf(feed),
-);
+const runs = [
+  await feedAt('run3', 1_000),
+  await feedAt('replicas', 5_000),
+  await feedAt('join', 5_000),
+  feedOf([ownStart]),
+].map((feed) => factsOf(feed));
 
 /** Many commands need a certain state, such as a cut link. So the prompt's own list of forms counts, too. */
 const forms = commandUsage.flatMap((form) => form.replaceAll(/ \(.*?\)/g, '').split(', or '));
