@@ -228,3 +228,15 @@ describe('the advice after a lost disk', () => {
     expect(lostDiskAdvice(run.store.facts)).toBeNull();
   });
 });
+
+test('no learner is left behind because a later slot is decided first', async () => {
+  const { records, pass } = await openDashboard('multicast');
+  await pass(15_000);
+  const feed = feedOf([]);
+  for (const record of records) {
+    feed.addRecords([record]);
+    feed.flushReorderBuffer();
+    expect(headline(factsOf(feed), 200)).not.toContain('left behind');
+  }
+  expect(feed.cluster.requests.answered).toBe(200);
+});

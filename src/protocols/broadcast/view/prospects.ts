@@ -35,11 +35,14 @@ export const broadcastProspects: Prospects = {
   leftBehind(run, links) {
     const from = ableVoters(run);
     const lastSlot = logViewOf(run).lastDecidedSlot ?? -1;
-    const hasLeader = nodesAs('proposer', run).some((node) => mayLead(node, run, links));
+    const leaders = nodesAs('proposer', run).filter((node) => mayLead(node, run, links));
     return nodesAs('learner', run).filter((learner) => {
       const slot = appliedBelow(learner, run);
       if (slot > lastSlot) return false;
-      const isElecting = hasLeader && run.cluster.leader === null;
+      // Slots are decided in any order, so the one that it awaits may still be under way.
+      const isUnderWay = slot >= firstUndecidedSlot(run);
+      if (isUnderWay && leaders.some((leader) => learnersReachedBy(leader, run, links).includes(learner))) return false;
+      const isElecting = leaders.length > 0 && run.cluster.leader === null;
       return !mayFetch({ learner, from: isElecting ? from : acceptorsToKnow(slot, run, links) }, run, links);
     });
   },
@@ -73,16 +76,25 @@ function mayFetch({ learner, from }: Fetch, run: DecidingRun, links: Links): boo
   return isConfigured && from.some((node) => links.answers(learner, node, ['catch-up', 'decisions']));
 }
 
-/** Learners count the votes themselves, or fetch what the leader has decided. */
 function mayDeliver(leader: NodeId, run: DecidingRun, links: Links): boolean {
-  const from = ableVoters(run);
-  const voters = from.filter((node) => links.passes(leader, node, 'slot-accept'));
-  const mayCount = (counter: NodeId): boolean => {
-    const coming = voters.filter((node) => links.passes(node, counter, 'broadcast-accepted'));
-    return links.passes(leader, counter, 'slot-accept') && mayCountQuorum(counter, coming, run);
-  };
-  const learners = nodesAs('learner', run);
   // Without the learners' output, the leader's acknowledgement counts as the answer.
-  if (run.cluster.learnedValues?.hasLearnedLines === false) return mayCount(leader);
-  return learners.some((learner) => mayCount(learner) || (mayCount(leader) && mayFetch({ learner, from }, run, links)));
+  if (run.cluster.learnedValues?.hasLearnedLines === false) return mayCount({ leader, counter: leader }, run, links);
+  return learnersReachedBy(leader, run, links).length > 0;
+}
+
+/** Learners count the votes themselves, or fetch what the leader has decided. */
+function learnersReachedBy(leader: NodeId, run: DecidingRun, links: Links): readonly NodeId[] {
+  const from = ableVoters(run);
+  const mayDecide = mayCount({ leader, counter: leader }, run, links);
+  return nodesAs('learner', run).filter(
+    (learner) =>
+      mayCount({ leader, counter: learner }, run, links) || (mayDecide && mayFetch({ learner, from }, run, links)),
+  );
+}
+
+function mayCount({ leader, counter }: { leader: NodeId; counter: NodeId }, run: DecidingRun, links: Links): boolean {
+  const coming = ableVoters(run).filter(
+    (node) => links.passes(leader, node, 'slot-accept') && links.passes(node, counter, 'broadcast-accepted'),
+  );
+  return links.passes(leader, counter, 'slot-accept') && mayCountQuorum(counter, coming, run);
 }
