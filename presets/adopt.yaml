@@ -15,7 +15,11 @@ faults:
 headless: normal
 expect: { outcome: decided, within: 10s }
 captions:
-  - { when: a3 accepts tea, say: "Only a3 gets to vote for tea. One vote of three is no majority, so nothing is chosen yet." }
-  - { when: a5 crashes, say: "Nobody can ask a5 now whether it voted for tea too. And without a5, every majority includes a3." }
-  - { when: p1 adopts, say: "p1 wants milk. But it cannot see a5, which might have made a majority with a3. So only tea is safe to propose." }
-  - { when: chosen tea, say: "Every later majority includes a node that voted for tea. So the choice can never change." }
+  - when: a3 accepts tea
+    say: "Only a3 gets to vote for tea. One vote of three is no majority, so nothing is chosen yet."
+  - when: a5 crashes
+    say: "Nobody can ask a5 now whether it voted for tea too. And without a5, every majority includes a3."
+  - when: p1 adopts
+    say: "p1 wants milk. But it cannot see a5, which might have made a majority with a3. So only tea is safe to propose."
+  - when: chosen tea
+    say: "Every later majority includes a node that voted for tea. So the choice can never change."

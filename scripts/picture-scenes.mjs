@@ -23,6 +23,7 @@ const allKnow = (value) => new RegExp(`DECIDED ${value}.*all (?:learners and cli
 export const scenes = [
   { files: ['screen.svg'], draw: inCluster('run2', 116, 34, adoptTea) },
   { files: ['caption.svg'], draw: inCluster('adopt', 80, 24, readCaption) },
+  { files: ['columns.svg'], draw: inCluster('run2', 116, 28, compareAcceptors) },
   { files: ['dashboard.svg', 'no-quorum.svg', 'node-log.svg'], draw: inCluster('run3', 110, 34, loseQuorum) },
   { files: ['diagram.svg'], draw: inCluster('run3', 120, 36, openDiagram) },
   { files: ['new-leader.svg', 'log-viewer.svg'], draw: inCluster('replicas', 120, 36, killLeader) },
@@ -102,6 +103,15 @@ async function loseQuorum({ shows, press, screenshot }, save) {
 async function readCaption({ shows, screenshot }, save) {
   await shows(/ 3\/4 .*\n PAUSED/);
   save('caption.svg', screenshot());
+}
+
+/** @type {Script} */
+async function compareAcceptors({ shows, press, screenshot }, save) {
+  await shows(allKnow(''));
+  await press(down.repeat(3), /X kill a3/);
+  await press('TO', /\[O Columns/);
+  await sleep(settleMs);
+  save('columns.svg', screenshot());
 }
 
 /** @type {Script} */

@@ -19,7 +19,8 @@ test.each([
 
 test('a skipped slot is a hole until it is filled, and the last decision is whole', async () => {
   const factsAt = async (untilMs: number) => factsOf(feedOf(await recordsOf('skip-slot', { untilMs })));
-  expect(textOf(paintedOf(await factsAt(8_000), 78, 14))).toMatch(/^ r1 +·hole· +\(message 1 of client \d\) 1\.r0[ ·]+$/m);
+  const picture = textOf(paintedOf(await factsAt(8_000), 78, 14));
+  expect(picture).toMatch(/^ r1 +·hole· +\(message 1 of client \d\) 1\.r0[ ·]+$/m);
   const end = await factsAt(40_000);
   expect(textOf(paintedOf(end, 400, 14))).toMatch(/ r1 .* no-op /);
   expect(headline(end, 79)).toMatch(/^DECIDED message 4 of client \d /);

@@ -247,8 +247,8 @@ export const logShape = sectionShape({
         outcome: v.optional(
           describe(
             oneOfShape(['answered', 'available']),
-            '"answered" means that every operation is answered, and all running replicas have executed the same slots. ' +
-              'With "available", replicas that faults keep behind are named, but fail nothing.',
+            '"answered" means that every operation is answered, and all running replicas have executed the same ' +
+              'slots. With "available", replicas that faults keep behind are named, but fail nothing.',
           ),
           'answered',
         ),
