@@ -213,6 +213,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   const otherCommands: readonly (readonly [command: string, shown: string | RegExp])[] = [
     ['next decree', 'decree 1'],
     ['compare', 'no second run'],
+    ['columns a1 a2', /\[O Columns[\s\S]*accepts 55[\s\S]*accepts 55/],
     ['faults', 'Faults'],
     ['held', 'Held'],
     ['help', 'type to search'],
