@@ -74,9 +74,9 @@ export class Narration {
     return this.#awaited.length > 0 && this.ending === null && !this.#isRunOver;
   }
 
-  /** Grows with each remark, with each due entry of the plan, and at the ending. */
+  /** Grows with each remark, with each due entry of the plan, and with each ending. */
   get stage(): number {
-    return this.remarks.length + this.#dueEvents.length + Number(this.ending !== null);
+    return this.remarks.length + this.#dueEvents.length + this.endings.length;
   }
 
   get isPlanOver(): boolean {
