@@ -341,3 +341,6 @@ export const isSlotMessage = (message: Message): message is SlotMessage =>
 /** Whether only the atomic broadcast uses the message. */
 export const isBroadcastMessage = (message: Message): message is BroadcastMessage =>
   isUsedByProtocol(message.type, 'broadcast') && !isUsedByProtocol(message.type, 'log');
+
+/** The name that commands use for a type of message: "prepare", not `slot-prepare`. */
+export const messageTerm = (type: Message['type']): string => messageTraits(type).shownAs ?? type;

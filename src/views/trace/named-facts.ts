@@ -9,7 +9,7 @@ import { commandsOf } from '../../paxos/encoding/command.js';
 import type { StepRecord, TraceRecord } from '../../schema/trace.js';
 import { readEffect, type StepEvent } from './step-events.js';
 import { TurningPointFold } from './turning-points.js';
-import { messageName } from '../words/message-words.js';
+import { messageTerm } from '../../schema/wire/messages.js';
 
 export const factVerbs = [
   ...(['submits', 'prepares', 'promises', 'proposes', 'adopts', 'accepts', 'rejects', 'preempted', 'chosen'] as const),
@@ -132,7 +132,7 @@ function inputFacts({ input, incarnation, effects }: StepRecord): readonly Fact[
     effects.some((effect) => effect.type === 'send' && effect.message.type === 'client-reply') &&
     !effects.some(({ type }) => type === 'applied');
   return [
-    plainFact('receives', messageName(input.message.type)),
+    plainFact('receives', messageTerm(input.message.type)),
     ...(isAnsweredAgain ? [plainFact('answers-again')] : []),
   ];
 }
@@ -169,7 +169,7 @@ function eventFacts(event: StepEvent, layout: ClusterLayout): readonly Fact[] {
       return [plainFact('answers-read')];
     case 'send': {
       const { message } = event;
-      const sends = plainFact('sends', messageName(message.type));
+      const sends = plainFact('sends', messageTerm(message.type));
       if (message.type === 'prepare' || message.type === 'slot-prepare')
         return [sends, fact('prepares', message.ballot)];
       const isRejection = message.type === 'rejected' || message.type === 'slot-rejected';

@@ -2,7 +2,6 @@
 import type { BallotFormatter, Decree, NodeId, Proposal } from '../../../paxos/ballot.js';
 import type { Effect, PersistRecord, Timer } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
-import { messageTraits } from '../../../schema/wire/messages.js';
 
 export type NodeLabel = (node: NodeId) => string;
 
@@ -32,9 +31,6 @@ export type ClusterNotation = {
 
 export const nothingLine = '(nothing)';
 export const lostDiskTerm = ' (it has lost its original disk)';
-
-/** The name that commands use for a type of message: "prepare", not `slot-prepare`. */
-export const messageTerm = (type: Message['type']): string => messageTraits(type).shownAs ?? type;
 
 export const proposalTerm = ({ ballot, value }: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(ballot)} = ${value}`;

@@ -5,7 +5,7 @@ import { memberIdStride } from '../../../paxos/members.js';
 import type { MessageType } from '../../../paxos/message.js';
 import { currentTimerType } from '../../../schema/released-names.js';
 import { parseMessageType } from '../../../views/words/message-words.js';
-import { messageTerm } from '../notation/terms.js';
+import { messageTerm } from '../../../schema/wire/messages.js';
 
 /**
  * Replaces node names in ballots by numbers: 1.p0 becomes 1.0. Version 0.1.0 wrote ballots with numbers, and its

@@ -1,6 +1,6 @@
 /** The notation of an atomic broadcast, where it differs from that of a replicated log. */
 import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
-import { isBroadcastMessage } from '../../../../schema/wire/messages.js';
+import { messageTerm, isBroadcastMessage } from '../../../../schema/wire/messages.js';
 import { nthDiskId } from '../../../../sim/scenario/disk-names.js';
 import { isSameConfiguration, noDisk } from '../../core/configurations.js';
 import {
@@ -15,7 +15,7 @@ import { type BroadcastMessage, isLogMessage, type Message } from '../../../../p
 import { groupOf, idInGroup } from '../../../../paxos/settings/groups.js';
 import { secondProcessKey } from '../../../../sim/world/nodes.js';
 import { batchTerm, formatLogMessage, logNotation, slotsTerm } from '../../../slots/lab/scenario/notation.js';
-import { messageTerm, operationTerm, type ProtocolNotation } from '../../../../sim/scenario/notation/terms.js';
+import { operationTerm, type ProtocolNotation } from '../../../../sim/scenario/notation/terms.js';
 
 /**
  * A node gets a new disk with each wipe. Its first nine disks are shown by number: "a2#3" is the third disk of a2. Any

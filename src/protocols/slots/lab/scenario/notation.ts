@@ -15,13 +15,13 @@ import { ballotOf, isLogMessage, type LogMessage } from '../../../../paxos/messa
 import {
   hashTerm,
   lostDiskTerm,
-  messageTerm,
   type NodeLabel,
   operationTerm,
   type ProtocolNotation,
   quorumTerm,
 } from '../../../../sim/scenario/notation/terms.js';
 import { results } from '../../../../paxos/recorded/results.js';
+import { messageTerm } from '../../../../schema/wire/messages.js';
 
 const listedCommandsMax = 3;
 
