@@ -5,19 +5,19 @@ import { firstPlace } from '../collections/binary-search.js';
 import { hasEndlessLoad, plansWork } from '../schema/planned-requests.js';
 import type { Caption, Preset, TimedEvent } from '../schema/preset.js';
 import { isShutdown, type TraceRecord } from '../schema/trace.js';
-import { FactReader, type FactPattern, parseFactPattern } from '../views/trace/named-facts.js';
 import { type ClusterView, isAlive } from '../views/trace/node-view.js';
 import { PlanPlace } from '../views/trace/plan-place.js';
 import { createPresetClock, type PresetClock } from '../views/trace/preset-clock.js';
+import { CaptionQueue, type NumberedCaption } from './caption-queue.js';
 import { PlannedChanges } from './planned-changes.js';
 import type { NodeId } from '../paxos/ballot.js';
 
 /** A text that is told at an event. `number` counts the captions from 1, and is 0 for what the preset teaches. */
 export type Remark = { readonly number: number; readonly text: string; readonly event: number; readonly atMs: number };
 
-/** The preset has had its outcome, or a user has changed the run. No caption is told afterwards. */
+/** The preset has had its outcome, or a user has changed the run. Only a change ends the captions. */
 export type Ending =
-  | { readonly type: 'outcome'; readonly event: number; readonly text: string; readonly missed: Caption | null }
+  | { readonly type: 'outcome'; readonly event: number; readonly text: string }
   | { readonly type: 'changed'; readonly event: number };
 
 /** The effect of an entry follows its note, and the start of a restarted node its exit, well within this time. */
@@ -27,7 +27,7 @@ export class Narration {
   readonly captions: readonly Caption[];
   /** Null if a changed setting may have made it untrue. */
   readonly teaches: string | null;
-  /** What was told so far, in order. */
+  /** What was told so far, in order. Several remarks can have the same event. */
   readonly remarks: Remark[] = [];
   /** A user's change can follow the outcome, whose sentence may be untrue from then on. Nothing follows a change. */
   readonly endings: Ending[] = [];
@@ -39,9 +39,7 @@ export class Narration {
   readonly #dueEvents: number[] = [];
   readonly #changes: PlannedChanges;
   readonly #expectation: ExpectationFold;
-  readonly #facts: FactReader;
-  /** The moments of the captions that are not told yet. */
-  readonly #awaited: (FactPattern | null)[];
+  readonly #queue: CaptionQueue;
   readonly #clockRecords: TraceRecord[] = [];
   #clock: PresetClock | null = null;
   readonly #stoppingNodes = new Set<NodeId>();
@@ -62,16 +60,20 @@ export class Narration {
     this.#plansWork = plansWork(preset);
     this.#changes = new PlannedChanges(preset);
     this.#expectation = createExpectation(cluster);
-    this.#facts = new FactReader(preset.configuration);
-    this.#awaited = this.captions.map(({ when }) => parseFactPattern(when));
+    this.#queue = new CaptionQueue(preset);
   }
 
   get ending(): Ending | null {
     return this.endings.at(-1) ?? null;
   }
 
+  /** The first caption that is not told yet. Its moment may still come after the outcome. */
+  get nextCaption(): NumberedCaption | null {
+    return this.#queue.awaited[0] ?? null;
+  }
+
   get awaitsCaption(): boolean {
-    return this.#awaited.length > 0 && this.ending === null && !this.#isRunOver;
+    return this.nextCaption !== null && this.ending?.type !== 'changed' && !this.#isRunOver;
   }
 
   /** Grows with each remark, with each due entry of the plan, and with each ending. */
@@ -113,11 +115,11 @@ export class Narration {
     if (record.kind === 'process' || this.#plan.dueCount > this.#dueEvents.length) this.#changedAtMs = record.atMs;
     this.#takeDueEntries();
     if (!this.#changes.accountsFor(record)) this.noteChangeByUser();
+    if (this.awaitsCaption) for (const { number, say } of this.#queue.take(record)) this.#tell(number, say, record);
     if (this.ending !== null) return;
     this.#expectation.fold(record);
     if (record.kind === 'process' && record.event.type === 'ending') this.#stoppingNodes.add(record.subject);
     else if (record.kind === 'process' && record.event.type === 'exited') this.#stoppingNodes.delete(record.subject);
-    if (this.awaitsCaption) this.#lookForMoment(record);
   }
 
   noteChangeByUser(): void {
@@ -139,10 +141,9 @@ export class Narration {
     this.outcome = this.#expectation.state(this.preset.expect.outcome === 'undecided' ? this.presetMsAt(atMs) : -1);
     const isAtWork = this.preset.expect.outcome !== 'undecided' && hasLoad(this.cluster);
     if (this.outcome.state !== 'held' || isAtWork || this.#stoppingNodes.size > 0 || this.#isAnyNodeStarting()) return;
-    const missed = this.captions[this.captions.length - this.#awaited.length] ?? null;
     // The time limit is not on the clock of the screen.
     const text = this.outcome.text + (this.preset.expect.outcome === 'undecided' ? ', counted at full speed' : '');
-    this.endings.push({ type: 'outcome', event: this.#event, text, missed });
+    this.endings.push({ type: 'outcome', event: this.#event, text });
   }
 
   #foldClock(record: TraceRecord): void {
@@ -165,15 +166,6 @@ export class Narration {
       this.#dueEvents.push(this.#event);
       this.#changes.noteDue(action);
     }
-  }
-
-  #lookForMoment(record: TraceRecord): void {
-    const [pattern = null] = this.#awaited;
-    this.#facts.fold(record);
-    if (pattern === null || !this.#facts.matches(pattern)) return;
-    this.#awaited.shift();
-    const number = this.captions.length - this.#awaited.length;
-    this.#tell(number, this.captions[number - 1]?.say ?? '', record);
   }
 
   #tell(number: number, text: string, { atMs }: TraceRecord): void {

@@ -5,6 +5,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { Narration } from '../../src/timeline/narration.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { presetFile } from '../tui/demo/audience.js';
 import { presetWith } from '../tui/scene.js';
 
 function narrate(preset: Preset, { seed = 1, untilMs = 0 } = {}) {
@@ -35,4 +36,29 @@ test('the shipped captions keep their runs and their events', { tags: 'slow' }, 
     lines.push(`${name}, trace ${hash}`, ...captions.map(({ when }, index) => `  ${when}: event ${events[index]}`));
   }
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/caption-events.txt');
+});
+
+const decree = { nodes: { proposers: 1, acceptors: 3, learners: 1 }, clients: [{ value: 'thé' }] };
+
+const withMoments = (data: object, moments: readonly string[]) =>
+  presetWith(presetFile({ ...data, captions: moments.map((when) => ({ when, say: 'Look.' })) }), []);
+
+test.each([
+  { moments: ['a1 receives prepare', 'a1 promises', 'a1 sends promise', 'chosen thé'], places: [0, 0, 0, 1] },
+  { moments: ['promises', 'promises', 'promises 1.p0'], places: [0, 1, 2] },
+  { moments: ['receives prepare', 'promises', 'receives prepare', 'promises'], places: [0, 0, 1, 1] },
+  { moments: ['a1 receives prepare', 'a1 crashes', 'a1 promises'], places: [0] },
+  { moments: ['chosen', 'gets-answer thé', 'c5 learns'], places: [0, 1, 1] },
+  { moments: ['l4 gets-answer'], places: [] },
+])('captions share a record only if their verbs differ: $moments', async ({ moments, places }) => {
+  const { events } = narrate(await withMoments(decree, moments));
+  expect(events.map((event) => [...new Set(events)].indexOf(event))).toEqual(places);
+});
+
+test('a moment after the outcome is told', async () => {
+  const election = { f: 1, clients: [{ lanes: [['put A 1']] }], faults: [{ at: '1s', do: 'kill leader' }] };
+  const preset = await withMoments({ ...election, headless: 'slow' }, ['crashes', 'leads']);
+  const { narration, events } = narrate(preset, { untilMs: 4_000 });
+  expect(narration).toMatchObject({ ending: { type: 'outcome' }, nextCaption: null });
+  expect(events[1]).toBeGreaterThan(narration.ending?.event ?? Number.NaN);
 });

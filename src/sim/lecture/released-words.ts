@@ -61,5 +61,6 @@ function hadOtherWords({ verb, detail }: FactPattern, record: TraceRecord): bool
   const { node, input } = record;
   if (verb === 'promises') return input.type === 'message' && input.from === node && input.message.type !== 'prepare';
   if (verb === 'learns') return detail === null && !hasEffect(record, 'decide');
+  if (verb === 'gets-answer') return !hasEffect(record, 'respond');
   return verb === 'sends' && !hasEffect(record, 'leader-changed');
 }

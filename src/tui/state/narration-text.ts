@@ -42,10 +42,10 @@ export function currentRemark(state: State, facts: NarratedFacts): Pick<Remark, 
 export const remarkLabel = (number: number, { captions }: Narration): string =>
   number === 0 ? 'Demo' : `${number}/${captions.length}`;
 
-/** The outcome's sentence, and a second one if a caption was left out. */
-export function endTexts({ text, missed }: Ending & { type: 'outcome' }, { captions }: Narration): readonly string[] {
-  if (missed === null) return [`${text}.`];
-  return [`${text}.`, `Caption ${captions.indexOf(missed) + 1} never came: "${missed.when}".`];
+/** The outcome's sentence, and a second one while a caption has not come. */
+export function endTexts({ text }: Ending & { type: 'outcome' }, { nextCaption }: Narration): readonly string[] {
+  if (nextCaption === null) return [`${text}.`];
+  return [`${text}.`, `Caption ${nextCaption.number} has not come yet: "${nextCaption.when}".`];
 }
 
 const restOfPlan = (facts: NarratedFacts): readonly TimedEvent[] =>

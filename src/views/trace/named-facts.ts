@@ -116,8 +116,10 @@ const turningPointsMax = 20;
 const plainFact = (verb: FactVerb, ...details: readonly string[]): Fact => ({ verb, details });
 
 function factsOf(record: TraceRecord, layout: ClusterLayout): readonly Fact[] {
-  if (record.kind === 'step')
-    return [...inputFacts(record), ...record.effects.flatMap((effect) => eventFacts(readEffect(effect), layout))];
+  if (record.kind === 'step') {
+    const ofEffects = record.effects.flatMap((effect) => eventFacts(readEffect(effect), layout));
+    return [...inputFacts(record), ...ofEffects, ...decreeAnswerFacts(record, layout)];
+  }
   if (record.kind !== 'process') return [];
   if (record.event.type === 'paused') return [plainFact('pauses')];
   if (record.event.type === 'resumed') return [plainFact('resumes')];
@@ -135,6 +137,12 @@ function inputFacts({ input, incarnation, effects }: StepRecord): readonly Fact[
     plainFact('receives', messageTerm(input.message.type)),
     ...(isAnsweredAgain ? [plainFact('answers-again')] : []),
   ];
+}
+
+/** In a single decree, a client's answer is the decided value. */
+function decreeAnswerFacts({ node, effects }: StepRecord, layout: ClusterLayout): readonly Fact[] {
+  if (decisionUnitOf(layout) !== 'decree' || !layout.clients.includes(node)) return [];
+  return effects.flatMap((effect) => (effect.type === 'decide' ? plainFact('gets-answer', effect.proposal.value) : []));
 }
 
 function eventFacts(event: StepEvent, layout: ClusterLayout): readonly Fact[] {

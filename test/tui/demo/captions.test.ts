@@ -122,7 +122,7 @@ test.each([
   const { store, type, until, isStopped } = await atFirstCaption();
   await type(...keys);
   await until(() => isStopped() || store.facts.narration?.ending != null);
-  expect(store.facts.narration?.ending).toMatchObject({ type: 'outcome', missed: null });
+  expect(store.facts.narration).toMatchObject({ ending: { type: 'outcome' }, nextCaption: null });
 });
 
 test('a live cluster does not wait while the screen shows its past', async () => {

@@ -66,11 +66,11 @@ test('a simulation in which nothing more happens still reaches its time limit', 
   expect(told()).toMatch(/^End nothing was decided/);
 });
 
-test('the end names a caption whose moment never came', async () => {
+test('the end names a caption whose moment has not come', async () => {
   const captions = ['promises', 'a1 crashes', 'learns'].map((when) => ({ when, say: 'Look.' }));
   const { untilEnd, told } = await watch(presetFile({ ...decree, captions }));
   await untilEnd();
-  expect(told()).toContain('Caption 2 never came: "a1 crashes".');
+  expect(told()).toContain('Caption 2 has not come yet: "a1 crashes".');
 });
 
 test('i has the whole of a long text', async () => {

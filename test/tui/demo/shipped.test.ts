@@ -23,7 +23,7 @@ test.each(names)('%s shows each caption whole, and then its end', async (name) =
     expect(demo.screen().at(-2)).toContain('PAUSED');
   }
   await demo.untilEnd();
-  expect(demo.store.facts.narration?.ending).toMatchObject({ type: 'outcome', missed: null });
+  expect(demo.store.facts.narration).toMatchObject({ ending: { type: 'outcome' }, nextCaption: null });
   expect(demo.told()).toMatch(hasTries ? /\d\/\d / : /^End .* S again ] next$/);
   expect(demo.screen()).toHaveLength(24);
 });
