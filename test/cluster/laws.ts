@@ -1,5 +1,7 @@
 /** The laws that a simulation obeys by its construction, and that every trace of real processes must obey too. */
-import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
+import { scaledMsAt, startScaledClock, withPace } from '../../src/faults/scaled-clock.js';
+import { RunningTime } from '../../src/views/trace/running-time.js';
+import { changesRunningClock, type StepRecord, type TraceRecord } from '../../src/schema/trace.js';
 
 export type BrokenLaw = {
   readonly law:
@@ -23,6 +25,7 @@ export function brokenLaws(records: readonly TraceRecord[]): readonly BrokenLaw[
   for (const [place, step] of records.entries())
     if (step.kind === 'step') steps.set(keyOf(step.node, step.incarnation, step.sequence), { step, place });
   const pauses = new Map<string, TraceRecord>();
+  const pastPauses = pausesOnUserClock(records);
   const exits = new Map<string, TraceRecord>();
   const timers = new Map<string, { readonly step: StepRecord; readonly delayMs: number }>();
 
@@ -32,7 +35,11 @@ export function brokenLaws(records: readonly TraceRecord[]): readonly BrokenLaw[
     const report = (law: BrokenLaw['law'], against: TraceRecord | undefined): void => {
       if (against !== undefined) broken.push({ law, step, against });
     };
-    report('no step in a pause', pauses.get(process));
+    // A step that saves is recorded only after its sync, so its place in the trace may be behind the pause.
+    const clockMs = clockMsOf(step) ?? Number.NaN;
+    const isAround = (pause: PastPause): boolean =>
+      pause.process === process && pause.fromMs + toleranceMs < clockMs && clockMs < pause.toMs - toleranceMs;
+    report('no step in a pause', pauses.get(process) ?? pastPauses.find(isAround)?.record);
     report('no step after the exit', exits.get(process));
     // The record of a send may have died with its process.
     const send = cause && steps.get(keyOf(cause.from, cause.incarnation, cause.step));
@@ -53,6 +60,37 @@ export function brokenLaws(records: readonly TraceRecord[]): readonly BrokenLaw[
     if (record.event.type === 'exited') exits.set(process, record);
   }
   return broken;
+}
+
+type PastPause = { readonly process: string; readonly record: TraceRecord; readonly fromMs: number; toMs: number };
+
+function pausesOnUserClock(records: readonly TraceRecord[]): readonly PastPause[] {
+  const pauses: PastPause[] = [];
+  const running = new RunningTime();
+  const changes = records.filter(changesRunningClock);
+  let clock = startScaledClock('full');
+  // A node that hears late of a hold reads a time beyond it, and the clock goes on from there.
+  const latestMsAt = (atMs: number): number => {
+    const next = changes.findIndex((change) => change.atMs > atMs);
+    const standsStill = (changes.findLast((change) => change.atMs <= atMs)?.change ?? 'resumed') !== 'resumed';
+    return standsStill ? (changes[next]?.runningMs ?? Number.POSITIVE_INFINITY) : running.msAt(atMs);
+  };
+  for (const record of records) {
+    running.fold(record);
+    if (record.kind === 'pace') clock = withPace(clock, record.pace, latestMsAt(record.atMs));
+    if (record.kind !== 'process') continue;
+    const process = keyOf(record.subject, record.subjectIncarnation);
+    const open = pauses.findLast((pause) => pause.process === process);
+    if (record.event.type === 'paused')
+      pauses.push({
+        process,
+        record,
+        fromMs: scaledMsAt(clock, latestMsAt(record.atMs)),
+        toMs: Number.POSITIVE_INFINITY,
+      });
+    else if (record.event.type === 'resumed' && open) open.toMs = scaledMsAt(clock, running.msAt(record.atMs));
+  }
+  return pauses;
 }
 
 const keyOf = (...parts: readonly unknown[]): string => JSON.stringify(parts);
