@@ -30,6 +30,7 @@ import { neverPausedClock } from '../../faults/running-clock.js';
 import type { DueCounts } from '../../system/due-counts.js';
 import { missedRecordsText } from '../../views/words/missed-records.js';
 import type { RollCall } from './roll-call.js';
+import { sendMark } from './send-mark.js';
 
 export type StartResult = { readonly ok: true } | { readonly ok: false; readonly reason: string };
 
@@ -64,6 +65,7 @@ export class Supervisor {
   #hubUrl = '';
   #stopWaiting: () => void = () => {};
   #waitedMs = 0;
+  #markCount = 0;
   /** The phase is 'begun' after the workers have received each other's addresses. */
   #phase: 'starting' | 'begun' | 'closed' = 'starting';
   /**
@@ -151,7 +153,7 @@ export class Supervisor {
         disk: hello.disk,
         canVote: hasVotingDisk(workerSlot),
       });
-    worker.send({ type: 'faults', settings: this.options.runtimeSettings.faultSettings });
+    this.#sendFaultsTo(worker, isBack ? worker.mayReadLate : worker.hasMissedRules);
     worker.send({ type: 'pace', pace: this.options.runtimeSettings.pace });
     const { runningClock, watchedTypes } = this.options.runtimeSettings;
     // A worker that comes back must watch before its clock goes on.
@@ -212,6 +214,14 @@ export class Supervisor {
     for (const worker of workers) worker.send({ type: 'scaled-clock', clock: runtimeSettings.scaledClock });
   }
 
+  /** Call it when the fault rules have changed. */
+  sendFaults(): void {
+    for (const worker of this.workers()) {
+      if (worker.isUp) this.#sendFaultsTo(worker, worker.mayReadLate);
+      else worker.hasMissedRules = true;
+    }
+  }
+
   sendToAll(frame: HubToWorker): void {
     for (const worker of this.workers()) worker.send(frame);
   }
@@ -223,6 +233,19 @@ export class Supervisor {
   recordProcessEvent(process: Pick<WorkerSlot, 'node' | 'incarnation'>, event: ProcessEvent, atMs?: number): void {
     const { node: subject, incarnation: subjectIncarnation } = process;
     this.options.journal.add({ kind: 'process', subject, subjectIncarnation, event }, atMs);
+  }
+
+  #sendFaultsTo(worker: WorkerProcess, isMarked: boolean): void {
+    const { cluster, preset, runtimeSettings } = this.options;
+    const frame = { type: 'faults', settings: runtimeSettings.faultSettings } as const;
+    const port = this.workerSlots.get(worker.node)?.portAndDisk?.port;
+    if (!isMarked || port === undefined) {
+      worker.send(frame);
+      return;
+    }
+    const serial = ++this.#markCount;
+    sendMark({ node: worker.node, serial }, { cluster, configuration: preset.configuration, port });
+    worker.send({ ...frame, mark: serial });
   }
 
   #workersNotReady(): readonly WorkerProcess[] {

@@ -65,6 +65,10 @@ export class WorkerProcess {
   readonly exited: Promise<WorkerExit>;
   readonly records: WorkerRecords;
   isPaused = false;
+  /** Whether datagrams may wait long in its socket: it has been paused, or runs a user's code, whose steps may be slow. */
+  mayReadLate: boolean;
+  /** Whether the fault rules have changed while it was starting. */
+  hasMissedRules = false;
   /** How the supervisor has asked the process to end; null if it has not asked. */
   requestedEnd: 'stop' | 'kill' | null = null;
   /** The points at which the worker will crash on purpose. They come from the preset or from a later request. */
@@ -99,6 +103,7 @@ export class WorkerProcess {
     this.incarnation = options.incarnation;
     this.plannedCrashes = options.crashes;
     this.#runsUserCode = runsUserCode(options);
+    this.mayReadLate = this.#runsUserCode;
     const subprocess = startWorker(workerPath);
     if (subprocess?.pid === undefined) {
       throw new Error(`could not run ${process.execPath} to start node ${options.node}`);
@@ -166,6 +171,7 @@ export class WorkerProcess {
    */
   pause(onPaused: (atMs?: number) => void): Promise<void> {
     this.isPaused = true;
+    this.mayReadLate = true;
     this.#onPaused = onPaused;
     this.send({ type: 'block', nth: this.#pause.nth() });
     return new Promise((resolve) => {

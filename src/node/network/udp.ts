@@ -30,6 +30,7 @@ import { isPartOfWave } from '../../views/trace/steps.js';
 import type { MessageType } from '../../paxos/message.js';
 import type { DelayedMessage, Scheduler } from '../process/scheduler.js';
 import type { Pace } from '../../faults/pace.js';
+import { RulesAtArrival } from './rules-at-arrival.js';
 
 // The socket.
 
@@ -227,8 +228,12 @@ type ReceiverIdentity = {
   readonly subscription: GroupSubscription | null;
 };
 
-/** A datagram that passed all checks. `senderDisk` is the disk id of its sender. */
-type AdmittedDatagram = { readonly datagram: ReceivedDatagram; readonly senderDisk: string };
+/** A datagram that passed all checks, with the disk id of its sender, and the faults in force when it arrived. */
+type AdmittedDatagram = {
+  readonly datagram: ReceivedDatagram;
+  readonly senderDisk: string;
+  readonly settings: FaultSettings;
+};
 
 export type DatagramReceiver = {
   /** Handles a datagram. Before `start` it queues the datagram, and after `close` it ignores the datagram. */
@@ -242,8 +247,10 @@ export type DatagramReceiver = {
   release(key: MessageKey, how: ReleaseAction): void;
   /** Delivers all messages that a fault rule is holding back. */
   releaseAll(): void;
-  /** Lets the current faults reach the messages that wait in a pause. Otherwise a fate is drawn only on receipt. */
-  applyFaults(): void;
+  /** In a pause, new faults also reach the messages that wait. Otherwise a fate is drawn only on receipt. */
+  setFaults(settings: FaultSettings, mark: number | undefined): void;
+  /** Handles everything that the socket holds, and then calls `drained`. */
+  drain(drained: () => void): void;
   /** Stops receiving. Reports any refused datagrams that are not in the trace yet. */
   close(): void;
 };
@@ -263,7 +270,8 @@ const pausedDelayMinMs = 1;
 export function createDatagramReceiver(options: {
   readonly identity: ReceiverIdentity;
   readonly peers: () => ReadonlyMap<NodeId, PeerAddress>;
-  readonly faultSettings: () => FaultSettings;
+  readonly seed: number;
+  readonly socket: Pick<UdpSocket, 'drain'>;
   readonly scheduler: Scheduler;
   readonly runner: Pick<NodeRunner<NodeObservation>, 'handleInput' | 'observe'>;
   /** Null unless the worker watches for a type of message. Otherwise it is called before each message is handled. */
@@ -281,6 +289,14 @@ export function createDatagramReceiver(options: {
   });
   let phase: 'waiting' | 'started' | 'closed' = 'waiting';
   const early: ReceivedDatagram[] = [];
+  let present: FaultSettings = { seed: options.seed, rules: [], groups: [] };
+  const arrivals = new RulesAtArrival<ReceivedDatagram>({
+    ...identity,
+    drain: (drained) => options.socket.drain(drained),
+    pass(datagram, candidates) {
+      if (candidates.length > 0) admit(datagram, candidates);
+    },
+  });
 
   const refuse = (
     { bytes, sender }: ReceivedDatagram,
@@ -307,12 +323,24 @@ export function createDatagramReceiver(options: {
     reportHeldOrLost: (message, told) => runner.observe({ kind: 'fate', message, fate: told, delayMs: 0 }),
   });
 
+  const isLostUnder = (settings: FaultSettings, copy: MessageCopy): boolean =>
+    drawDeliveryDelays(settings, scheduler.pace, copy).length === 0;
+
+  /** A delay begins only now. So it is cut short if its rule has ended or changed since the message arrived. */
+  const drawDelays: typeof drawDeliveryDelays = (settings, pace, copy, rulesInBurst) => {
+    const delaysMs = drawDeliveryDelays(settings, pace, copy, rulesInBurst);
+    if (settings === present) return delaysMs;
+    const lossless = { ...present, groups: [], rules: present.rules.map((rule) => ({ ...rule, lossRatio: 0 })) };
+    const [maxMs = 0] = drawDeliveryDelays(lossless, pace, copy);
+    return delaysMs.map((delayMs) => Math.min(delayMs, maxMs));
+  };
+
   const carry = (admitted: AdmittedDatagram, copy: MessageCopy, type: MessageType): void => {
     const { key } = copy;
     const { isPaused, isOnHold } = scheduler;
-    const settings = options.faultSettings();
+    const { settings } = admitted;
     const bad = links.updateLinkBursts(settings, copy);
-    const delaysMs = drawDeliveryDelays(settings, scheduler.pace, copy, bad);
+    const delaysMs = drawDelays(settings, scheduler.pace, copy, bad);
     const isOrdered = options.hasOrderedLinks === true && !isReorderedByRule(settings, copy);
     const mustWait = isPaused || isOnHold || (isOrdered && scheduler.hasOrderedMessageOf(key.from));
     if (delaysMs === oneUndelayedCopy && !mustWait) {
@@ -334,7 +362,7 @@ export function createDatagramReceiver(options: {
         // The scheduler calls this function again if the user changes the speed (`pace`). A second call cannot lose the
         // message: the random draw for loss uses a fixed seed.
         const delayAt = (pace: Pace): number =>
-          Math.max(isPaused ? pausedDelayMinMs : 0, drawDeliveryDelays(settings, pace, copy, bad)[index] ?? 0);
+          Math.max(isPaused ? pausedDelayMinMs : 0, drawDelays(settings, pace, copy, bad)[index] ?? 0);
         delay(admitted, copy, type, delayAt, isOrdered);
       }
     }
@@ -356,7 +384,7 @@ export function createDatagramReceiver(options: {
       deliver: () => deliver(admitted, key),
     };
     const arrive = (): void => {
-      if (!(isHeldByRule(options.faultSettings(), copy) && held.add(key, admitted))) message.deliver();
+      if (!(isHeldByRule(present, copy) && held.add(key, admitted))) message.deliver();
     };
     scheduler.hold(delayAt, arrive, message);
   };
@@ -377,20 +405,24 @@ export function createDatagramReceiver(options: {
     else reportLost(key);
   };
 
-  const applyFaults = (): void => {
-    const isLost = ({ copy }: DelayedMessage): boolean =>
-      drawDeliveryDelays(options.faultSettings(), scheduler.pace, copy).length === 0;
+  const setFaults = (settings: FaultSettings, mark: number | undefined): void => {
+    // The rules have changed while the process was starting. What came before is lost, as if the node was still down.
+    if (mark !== undefined && !arrivals.knowsRules) early.length = 0;
+    present = settings;
+    arrivals.change(settings, mark);
+    if (!scheduler.isPaused) return;
     const lost = new Set(
       scheduler
         .delayedMessages()
         .map(({ message }) => message)
-        .filter(isLost),
+        .filter(({ copy }) => isLostUnder(present, copy)),
     );
     scheduler.cancel(lost);
     for (const { copy } of lost) reportLost(copy.key);
   };
 
-  const receive = (datagram: ReceivedDatagram): void => {
+  /** The datagram has arrived under one of `candidates`, or else under the present rules. */
+  const admit = (datagram: ReceivedDatagram, candidates?: readonly FaultSettings[]): void => {
     if (phase === 'waiting' && early.length < earlyDatagramsMax) early.push(datagram);
     if (phase !== 'started') return;
     if (datagram.refusal !== undefined) {
@@ -413,23 +445,31 @@ export function createDatagramReceiver(options: {
       return;
     }
     const watcher = options.watcher();
-    const isTypeAsked = type === 'json' && (watcher !== null || hasTypedRule(options.faultSettings()));
+    const isTypeAsked = type === 'json' && (watcher !== null || candidates !== undefined || hasTypedRule(present));
     const ruleType = isTypeAsked ? ruleTypeOf(datagram, type) : type;
     if (ruleType !== 'json') watcher?.(ruleType);
-    carry({ datagram, senderDisk: header.disk }, { key, to: identity.node, type: ruleType }, type);
+    const copy = { key, to: identity.node, type: ruleType };
+    // In doubt, the message is lost: it must not cross a cut.
+    const settings = candidates?.find((each) => isLostUnder(each, copy)) ?? candidates?.[0] ?? present;
+    carry({ datagram, senderDisk: header.disk, settings }, copy, type);
   };
 
   return {
-    receive,
+    receive(datagram) {
+      if (!arrivals.take(datagram)) admit(datagram);
+    },
     start() {
       phase = 'started';
-      for (const datagram of early.splice(0)) receive(datagram);
+      for (const datagram of early.splice(0)) admit(datagram);
     },
     release,
     releaseAll() {
-      for (const key of held.keys()) held.release(key, 'deliver');
+      arrivals.afterPassing(() => {
+        if (phase !== 'closed') for (const key of held.keys()) held.release(key, 'deliver');
+      });
     },
-    applyFaults,
+    setFaults,
+    drain: (drained) => options.socket.drain(() => arrivals.afterPassing(drained)),
     close() {
       phase = 'closed';
       refusals.flush();
