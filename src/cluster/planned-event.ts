@@ -1,8 +1,9 @@
 /** Carries out the events that a preset has planned for a live cluster, in their order. */
 import { DueEntry, planOverNote } from '../faults/grammar/due-event.js';
+import { isNetworkChange } from '../faults/grammar/network-change.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { isOpenAction, isPlainFault, plansRequests } from '../schema/planned-requests.js';
-import type { Preset, TimedEvent } from '../schema/preset.js';
+import type { Preset, TimedAction, TimedEvent } from '../schema/preset.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ClusterControl } from './control.js';
 import type { ClusterHold } from './hold.js';
@@ -30,7 +31,6 @@ export class LivePlan {
   /** The first one is being carried out. */
   readonly #due: TimedEvent[] = [];
   #openActionsLeft: number;
-  #actionsUnderWay = 0;
   /** Until a roll call, a request's datagram could reach a worker before the fault that was planned ahead of it. */
   #hasNewFault = false;
   #onChange: (() => void) | null = null;
@@ -48,21 +48,22 @@ export class LivePlan {
   }
 
   /**
-   * Who leads is known only once the trace has caught up, and a client takes a request only once it has started. The
-   * cluster is held meanwhile, so by its own clock, no event is late.
+   * Who leads is known only once the trace has caught up, and a node takes a request or a fault only once it has
+   * started. The cluster is held meanwhile, so by its own clock, no event is late.
    */
   async #performDue(): Promise<void> {
     const { hold, runtimeSettings } = this.parts;
     for (const event of this.#due) {
-      const performOnceSettled = async (): Promise<void> => {
-        await this.#whenSettled();
+      const isReady = (): boolean => this.#isReadyFor(event.action);
+      const performOnceReady = async (): Promise<void> => {
+        await this.#when(isReady);
         this.#hasNewFault = false;
         this.#perform(event);
       };
       // In a pause, each step waits for the records.
       const isKnown = !(isOpenAction(event.action) || this.#hasNewFault) || runtimeSettings.isPausedByUser;
-      if (isPlainFault(event.action) || (isKnown && this.#isSettled())) this.#perform(event);
-      else await hold.holdUntil(performOnceSettled);
+      if ((isPlainFault(event.action) || isKnown) && isReady()) this.#perform(event);
+      else await hold.holdUntil(performOnceReady);
     }
     this.#due.length = 0;
   }
@@ -80,11 +81,8 @@ export class LivePlan {
     });
     for (const action of entry.begin()) {
       this.#hasNewFault ||= isPlainFault(action);
-      const takesTime = action.type === 'restart' || action.type === 'pause';
-      if (takesTime) this.#actionsUnderWay++;
       void control.perform(action).then((answer) => {
         if (!answer.ok) entry.noteSkipped(action, answer.reason);
-        if (takesTime) this.#actionsUnderWay--;
         this.#onChange?.();
       });
     }
@@ -96,7 +94,7 @@ export class LivePlan {
   async #noteEnd(): Promise<void> {
     const { hold, rollCall, supervisor, journal } = this.parts;
     await hold.holdUntil(async () => {
-      await this.#whenSettled();
+      await this.#when(() => this.#isSettled());
       await rollCall.complete();
       if (supervisor.phase !== 'closed') journal.add(planOverNote);
     });
@@ -107,17 +105,25 @@ export class LivePlan {
   }
 
   /** In a simulation, processes start and end at once. A plan must not mean something else with real ones. */
-  #isSettled(): boolean {
-    const isSteady = (node: NodeId): boolean => ['up', 'paused', 'down'].includes(this.#phaseOf(node));
-    return this.#actionsUnderWay === 0 && [...this.parts.supervisor.workerSlots.keys()].every(isSteady);
+  #isReadyFor(action: TimedAction): boolean {
+    if (!isPlainFault(action)) return this.#isSettled();
+    // A fault waits for no other node, since the hold would hide the time that a restart costs.
+    return isNetworkChange(action) || action.type === 'release' || !this.parts.control.isStartingOrEnding(action.node);
   }
 
-  async #whenSettled(): Promise<void> {
+  #isSettled(): boolean {
+    const { supervisor, control } = this.parts;
+    return ![...supervisor.workerSlots].some(
+      ([node, { worker }]) => control.isStartingOrEnding(node) || worker?.isPausing,
+    );
+  }
+
+  async #when(isReady: () => boolean): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       timer = setTimeout(resolve, settleMaxMs).unref();
       this.#onChange = () => {
-        if (this.#isSettled()) resolve();
+        if (isReady()) resolve();
       };
       this.#onChange();
     });

@@ -40,6 +40,13 @@ test('entries of one moment keep their order, and a request waits for its client
   expect(await user.outcome()).toMatchObject({ state: 'held', text: expect.stringMatching(/^2 operations .* all 3 /) });
 });
 
+test('a fault holds the cluster only while its own node is starting or ending', async () => {
+  const user = await open(running, at('0s', 'restart r2', 'pause r1', 'kill r1', 'cut r2', 'pause r2', 'kill r0'));
+  await user.until(processEvent(0, 'exited'));
+  const order = user.records.filter((each) => each.kind === 'hold' || 'plannedEvent' in each).map(({ kind }) => kind);
+  expect(order.join(' ')).toBe('note note note note hold note hold note');
+});
+
 test('a client that restarts without its load gets a warning', async () => {
   const user = await open(running, at('0s', 'load 1', 'heal all', 'restart c3', 'load off'));
   await user.outcome();
