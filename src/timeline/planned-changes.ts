@@ -10,6 +10,7 @@ import { faultOfEvent, isNodeFault, isNodeFaultEvent, nodeFaultNames } from '../
 import { nodesStartedLater, type Preset, type TimedAction } from '../schema/preset.js';
 import { typedRequestId } from '../schema/session.js';
 import type { NoteRecord, ProcessRecord, TraceRecord } from '../schema/trace.js';
+import { PlanPlace } from '../views/trace/plan-place.js';
 
 /** What a fault or a request leaves in the trace, such as the type of a process event with its node. */
 type Change = 'network' | 'proposal' | 'decree' | `${string} ${NodeId}`;
@@ -70,6 +71,18 @@ export class PlannedChanges {
         return changesAt(action.node, isNodeFault(action) ? [action.type] : processEvents[action.type]);
     }
   }
+}
+
+/** Returns a function that takes each record of the run in turn, and says whether a user has caused it. */
+export function createUserChangeTest(preset: Preset): (record: TraceRecord) => boolean {
+  const plan = new PlanPlace();
+  const changes = new PlannedChanges(preset);
+  return (record) => {
+    const { dueCount } = plan;
+    plan.fold(record);
+    for (const { action } of preset.events.slice(dueCount, plan.dueCount)) changes.noteDue(action);
+    return !changes.accountsFor(record);
+  };
 }
 
 const processEvents = {

@@ -12,12 +12,17 @@ const restMinMs = 3_000;
 /** A record that is later than this shows that the estimated time of the run was wrong. */
 const lateRecordMaxMs = 200;
 
+/** A shorter hold is a wait for a screen or a planned entry, and not worth a word. */
+const longHoldMinMs = 1_000;
+
 export class RunTime {
   /** The timestamp of the newest record, and when it came, on the wall clock. */
   #recordAtMs: number;
   #arrivedAtMs: number;
   /** The moment that was reached before that record came. Always 0 in a simulation, whose records are never late. */
   #reachedMs = 0;
+  /** Whether the owner was holding the cluster at the last tick. */
+  #wasHeld = false;
   #lag = new Lag();
   readonly #slowdown = new Slowdown();
 
@@ -36,6 +41,12 @@ export class RunTime {
 
   get slowdownFactor(): number {
     return this.#slowdown.factor;
+  }
+
+  get isHeldByOwner(): boolean {
+    const { heldSinceMs } = this.feed.cluster.runningTime;
+    const isAttached = this.session.kind === 'live' && !this.session.ownsProcesses;
+    return isAttached && heldSinceMs !== null && this.momentMs(1) - heldSinceMs >= longHoldMinMs;
   }
 
   /** The run's present. It goes on between two records at this rate, and a late record does not turn it back. */
@@ -59,11 +70,12 @@ export class RunTime {
     if (cluster.lastRecordAtMs !== this.#recordAtMs) this.#noteArrival(cluster.lastRecordAtMs);
     if (this.session.kind !== 'live') return;
     this.#lag.note(newestAtMs, this.now());
-    if (cluster.isPaused) this.#slowdown.reset();
+    if (cluster.isPaused || this.#wasHeld) this.#slowdown.reset();
     else this.#slowdown.note(cluster.lastRecordAtMs, cluster.runningTime.msAt(cluster.lastRecordAtMs));
   }
 
   tick(): void {
+    this.#wasHeld = this.isHeldByOwner;
     if (this.sinceRecordMs > restMinMs) this.#slowdown.reset();
   }
 

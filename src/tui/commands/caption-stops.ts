@@ -3,21 +3,43 @@
  * back. Meanwhile a live cluster is held, and a simulation waits as it does for any busy listener.
  */
 import { pushAll } from '../../collections/long-lists.js';
-import type { RecordListener, Session } from '../../schema/session.js';
+import type { RecordListener, Session, SessionRequest } from '../../schema/session.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import type { RecordFeed } from '../../timeline/feed.js';
 import type { Remark } from '../../timeline/narration.js';
-import { showsNarration } from '../panes/layout.js';
+import { createUserChangeTest } from '../../timeline/planned-changes.js';
+import { pauseCluster } from '../keys/pause-keys.js';
+import { isNarrationInSight, isNarrationOn } from '../panes/layout.js';
 import { readingMsOf } from '../state/narration-state.js';
 import { expectedPace, isPauseExpected } from '../state/pending-requests.js';
+import { type ScreenCommand, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
-import type { RecordFeed } from '../../timeline/feed.js';
 
 type Stop = { readonly timer: NodeJS.Timeout; readonly over: Promise<void>; end(): void };
 
+/** A key so soon after a countdown has run out was meant for that caption, and not for the next. */
+const lateKeyMaxMs = 1_000;
+
+/** With these, the user takes the run out of the demo's hands, but changes nothing in it. */
+const takeOvers: readonly (ScreenCommand | SessionRequest)['type'][] = [
+  'pace',
+  'pause-cluster',
+  'step-by-step',
+  'branch',
+  'change-way',
+  'leave',
+  'quit',
+];
+
 export class CaptionStops {
   #stop: Stop | null = null;
-  /** `#withheld.length > 0` => `#stop !== null` */
+  /** `#withheld.length + #unread.length > 0` => `#stop !== null` */
   readonly #withheld: TraceRecord[] = [];
+  /** The further remarks of the event on the screen. */
+  #unread: Remark[] = [];
+  /** Reads ahead of the screen. Null once no stop can follow. */
+  #isUserChange: ((record: TraceRecord) => boolean) | null = null;
+  #ranOutAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(
@@ -27,70 +49,124 @@ export class CaptionStops {
   ) {}
 
   readonly listener: RecordListener = (records) => {
-    if (this.#stop === null) return this.#passUntilCaption(records);
+    const isChanged = this.#findUserChange(records);
+    if (this.#stop === null) return isChanged ? this.pass(records) : this.#passUntilCaption(records);
     pushAll(this.#withheld, records);
-    // Another dashboard has taken over, or the run has ended.
-    if (records.some(({ kind }) => kind === 'pause' || kind === 'end')) this.catchUp();
+    const pace = records.findLast((record) => record.kind === 'pace')?.pace;
+    if (records.some(endsStop)) this.#catchUp();
+    else if (isChanged) this.#yieldToChange();
+    else if (pace !== undefined) this.store.changeCaptionStop({ pace });
     return undefined;
   };
 
-  /** Ends the stop. The next one may follow at once. */
+  /** Ends the stop at the user's wish. The next one may follow at once. */
   goOn(): void {
-    this.#endStop((records) => this.#passUntilCaption(records));
+    const isLate = this.#isCountingDown() && performance.now() - this.#ranOutAtMs < lateKeyMaxMs;
+    if (!isLate) this.#endStop((records) => this.#passUntilCaption(records));
   }
 
-  /** Ends the stop, and shows the present. */
-  catchUp(): void {
-    this.#endStop(this.pass);
+  /** Ends the stop, unless the command only looks at the run. */
+  makeWayFor(command: ScreenCommand): void {
+    const action = command.type === 'request' ? command.request : command;
+    if (action.type === 'pause-at' || (action.type === 'pace' && action.pace !== 'full')) return;
+    if (takeOvers.includes(action.type)) this.#catchUp();
+    else if (command.type === 'request' || command.type === 'requests') this.#yieldToChange();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.catchUp();
+    this.#catchUp();
+  }
+
+  /** Ends the stop for a fault or a request. After Z, a pause takes its place. */
+  #yieldToChange(): void {
+    if (this.store.state.narration?.stop?.wait === 'paused')
+      this.store.dispatch({ type: 'key', effect: (state) => transitionTo(state, pauseCluster) });
+    this.#catchUp();
+  }
+
+  /** Ends the stop, and shows the present. */
+  #catchUp(): void {
+    this.#unread = [];
+    this.#endStop(this.pass);
+  }
+
+  /** A change that another dashboard makes is known only from its record. */
+  #findUserChange(records: readonly TraceRecord[]): boolean {
+    const [first] = records;
+    if (first?.kind === 'run' && bringsCaptions(first)) this.#isUserChange = createUserChangeTest(first.preset);
+    if (this.#stop === null && this.run.feed.narration?.awaitsCaption === false) this.#isUserChange = null;
+    return this.#isUserChange !== null && records.some(this.#isUserChange);
   }
 
   #passUntilCaption(records: readonly TraceRecord[]): unknown {
     const { feed, session } = this.run;
     let count = 0;
     for (const record of records) {
-      const bringsCaptions = record.kind === 'run' && record.preset.narration?.captions[0] !== undefined;
-      if (!bringsCaptions && !(feed.narration?.awaitsCaption === true && this.#mayStop())) break;
+      if (this.#unread.length > 0) break;
+      if (!bringsCaptions(record) && !(feed.narration?.awaitsCaption === true && this.#mayStop())) break;
       count++;
-      this.pass([record]);
-      if (feed.pendingRecordCount > 0) {
-        feed.flushReorderBuffer();
-        this.store.onRecordsFolded();
-      }
-      const remark = feed.narration?.remarks.at(-1);
-      if (remark?.event !== feed.timeline.total) continue;
-      pushAll(this.#withheld, records.slice(count));
-      const over = this.#beginStop(remark);
-      return session.kind === 'simulated' ? over : undefined;
+      this.#unread = this.#passOne(record);
     }
-    return this.pass(count === 0 ? records : records.slice(count));
+    const rest = count === 0 ? records : records.slice(count);
+    const remark = this.#unread.shift();
+    if (remark === undefined || !this.#mayStop() || rest.some(endsStop)) {
+      this.#unread = [];
+      return this.pass(rest);
+    }
+    const over = this.#beginStop(remark, rest);
+    return session.kind === 'simulated' ? over : undefined;
+  }
+
+  /** Returns what is told at this record. */
+  #passOne(record: TraceRecord): Remark[] {
+    const { feed } = this.run;
+    const toldCount = feed.narration?.remarks.length ?? 0;
+    this.pass([record]);
+    if (feed.pendingRecordCount > 0) {
+      feed.flushReorderBuffer();
+      this.store.onRecordsFolded();
+    }
+    return feed.narration?.remarks.slice(toldCount) ?? [];
   }
 
   #mayStop(): boolean {
     const { state, facts } = this.store;
+    const { cluster, timeline } = this.run.feed;
     const { holdUntil, clock } = this.run.session;
-    const canWait = !this.#isClosed && (holdUntil !== undefined || clock?.isRunning === true);
-    const isWatched = showsNarration(state) && state.overlay === null && state.atEvent === null;
-    return canWait && isWatched && expectedPace(state, facts) !== 'full' && !isPauseExpected(state, facts);
+    // A new branch repeats its past before it comes on the screen.
+    const canWait = !this.#isClosed && (holdUntil ?? clock) !== undefined && facts.events === timeline;
+    const present = { ...facts, cluster, pace: clock?.pace ?? cluster.pace };
+    return (
+      canWait && isNarrationOn(state) && expectedPace(state, present) !== 'full' && !isPauseExpected(state, present)
+    );
   }
 
-  #beginStop(remark: Remark): Promise<void> {
+  #isCountingDown(): boolean {
+    const { state } = this.store;
+    return state.narration?.stop?.wait === 'countdown' && isNarrationInSight(state);
+  }
+
+  #beginStop(remark: Remark, later: readonly TraceRecord[]): Promise<void> {
     const { store, run } = this;
+    pushAll(this.#withheld, later);
     let end = (): void => {};
     const over = new Promise<void>((resolve) => {
       end = () => resolve(this.#stop?.over);
     });
-    const timer = setTimeout(() => {
-      if (store.state.narration?.stop?.isKept !== true) this.goOn();
-    }, readingMsOf(remark.text));
+    const timer = setTimeout(() => this.#runOut(), readingMsOf(remark.text));
     this.#stop = { timer: timer.unref(), over, end };
     void run.session.holdUntil?.(() => over);
-    store.beginCaptionStop();
+    const isWatched = isNarrationInSight(store.state) && run.session.clock?.isRunning !== false;
+    const pace = later.findLast((record) => record.kind === 'pace')?.pace ?? null;
+    store.beginCaptionStop({ remark, wait: isWatched ? 'countdown' : 'kept', pace });
     return over;
+  }
+
+  #runOut(): void {
+    if (this.store.state.narration?.stop?.wait !== 'countdown') return;
+    this.#ranOutAtMs = performance.now();
+    this.#endStop((records) => this.#passUntilCaption(records));
   }
 
   #endStop(pass: RecordListener): void {
@@ -103,3 +179,9 @@ export class CaptionStops {
     stop.end();
   }
 }
+
+const bringsCaptions = (record: TraceRecord): boolean =>
+  record.kind === 'run' && record.preset.narration?.captions[0] !== undefined;
+
+const endsStop = (record: TraceRecord): boolean =>
+  record.kind === 'pause' || record.kind === 'end' || (record.kind === 'pace' && record.pace === 'full');

@@ -4,6 +4,9 @@ import type { RecordFeed } from '../../timeline/feed.js';
 import { formatThousands } from '../../views/words/words.js';
 import { stepByStepIntervalMs } from '../keys/pause-keys.js';
 import { goToPreviousStep, returnToPresent, stepForward } from '../keys/time-keys.js';
+import type { Remark } from '../../timeline/narration.js';
+import { isNarrationOn } from '../panes/layout.js';
+import { readingMsOf } from '../state/narration-state.js';
 import { startBackgroundSearch } from '../search-and-scroll.js';
 import { type ScreenCommand, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
@@ -12,13 +15,19 @@ import type { CommandContext } from './context.js';
 /** Time between two frames during playback of past events. */
 const playbackIntervalMs = 100;
 
+/** The longest wait between two events of a user's pause, when they are played back. */
+const pauseGapMaxMs = 1_000;
+
 /** Maximum time for which the simulation runs before it lets the dashboard handle keys and paint. */
 const workSliceMs = 8;
 
 /** Replays the run from the event on the screen, until the user stops the playback or it reaches the newest event. */
 export function startPlayback(context: CommandContext): void {
   const { store, run } = context;
-  let runningMs: number | null = null;
+  const fromEvent = store.state.atEvent ?? 0;
+  let atMs = run?.feed.timeline.timeOf(fromEvent) ?? 0;
+  let passedCount = run?.feed.narration?.remarks.filter(({ event }) => event < fromEvent).length ?? 0;
+  let readingMs = 0;
   const timer = setInterval(() => {
     const { playbackSpeed, atEvent } = store.state;
     if (playbackSpeed === null || atEvent === null || run === null || context.run !== run) {
@@ -26,17 +35,36 @@ export function startPlayback(context: CommandContext): void {
       store.showPlayedTime(null);
       return;
     }
-    const { timeline } = run.feed;
-    // A playback does not wait where the run has waited for a caption, a pause or its screen.
-    const { runningTime } = timeline.timeMarks;
-    runningMs ??= runningTime.msAt(store.facts.viewedEvent?.atMs ?? 0);
-    runningMs += playbackIntervalMs * playbackSpeed;
-    const atMs = Math.min(runningTime.lastMomentAt(runningMs), run.feed.cluster.lastRecordAtMs);
+    const { timeline, narration, cluster } = run.feed;
+    const isTold = isNarrationOn(store.state) && narration?.captions[0] !== undefined;
+    const passedMs = playbackIntervalMs * playbackSpeed;
+    // Nobody reads a caption under a page or a prompt.
+    if (store.state.overlay === null) readingMs -= passedMs;
+    if (isTold && readingMs > 0) return;
+    // A playback skips the holds of the run. A user's pause may have steps, which took no running time.
+    const wantedMs =
+      store.facts.cluster.isPaused && atEvent < timeline.total
+        ? Math.max(atMs, timeline.timeOf(atEvent + 1) - pauseGapMaxMs) + passedMs
+        : timeline.timeMarks.runningTime.momentAfter(atMs, passedMs);
+    atMs = Math.min(wantedMs, cluster.lastRecordAtMs);
     const next = timeline.eventAtTime(atMs);
+    const due = narration?.remarks.slice(passedCount).filter(({ event }) => event <= next) ?? [];
+    const [remark = null] = isTold ? due : [];
+    passedCount += remark === null ? due.length : 1;
+    readingMs = remark === null ? 0 : readingMsOf(remark.text);
+    atMs = remark?.atMs ?? atMs;
     store.showPlayedTime(atMs);
-    if (next >= timeline.total) store.dispatch({ type: 'key', effect: returnToPresent });
+    if (remark !== null) store.dispatch({ type: 'view', atEvent: remark.event });
+    else if (next >= timeline.total) store.dispatch({ type: 'key', effect: returnToPresent });
     else if (next > atEvent) store.dispatch({ type: 'view', atEvent: next });
+    showPlayedRemark(store, remark);
   }, playbackIntervalMs);
+}
+
+function showPlayedRemark(store: Store, played: Remark | null): void {
+  const { narration } = store.state;
+  if (narration !== null && narration.played !== played)
+    store.dispatch({ type: 'narrated', narration: { ...narration, played } });
 }
 
 /** Keeps `isStoppedByLookingBack` true to the newest command. */
@@ -118,13 +146,14 @@ export async function advanceSimulation(
   const to = (fromEvent ?? newest) + eventCount;
   const { atEvent } = store.state;
   let isOver = false;
+  const isDone = (): boolean => timeline.total >= to || isOver || store.state.narration?.stop != null;
   const advanceSome = (): boolean => {
     const until = performance.now() + workSliceMs;
     // Step only when the timeline has stored all received events. Until then, `timeline.total` is too low, and we could
     // overshoot `to`.
-    const mayStep = (): boolean => timeline.total === feed.receivedCount && timeline.total < to && !isOver;
+    const mayStep = (): boolean => timeline.total === feed.receivedCount && !isDone();
     while (mayStep() && performance.now() < until) isOver = !clock.step();
-    return timeline.total >= to || isOver;
+    return isDone();
   };
   if (!advanceSome()) {
     const progress = startBackgroundSearch(store, timeline, `Continuing to event ${formatThousands(to)}`);

@@ -45,6 +45,7 @@ const mayStep =
     const place = currentEvent(state, facts);
     if (direction === -1) return place > facts.events.first ? null : oldestEventText(facts);
     if (place < facts.events.total) return null;
+    if (state.narration?.stop != null) return 'The demo waits: Space goes on.';
     if (facts.clockState === null) return 'This is the newest event. Left goes back.';
     return facts.endReason === null ? null : 'The simulation is over: this is its last event.';
   };
@@ -147,7 +148,7 @@ export const timeKeys: KeySection = {
       rank: timeRank,
       hint: 'stop or run',
       currentHint(state, { clockState, viewedEvent }) {
-        if (isOnSteps(state)) return '';
+        if (isOnSteps(state) || state.narration?.stop != null) return '';
         if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
         // With real processes, `s` cannot stop the nodes, and only freezes the screen. If the screen is already frozen,
         // the footer omits `s`.
@@ -224,6 +225,7 @@ const currentEvent = (state: State, facts: RunFacts): number => selectedEvent(st
 /** Whether the screen shows the newest event of a paused cluster or of a simulation. */
 const canStepCluster = (state: State, facts: RunFacts): boolean =>
   (isPauseExpected(state, facts) || facts.clockState !== null) &&
+  state.narration?.stop == null &&
   facts.kind !== 'recorded' &&
   facts.endReason === null &&
   currentEvent(state, facts) >= facts.events.total;

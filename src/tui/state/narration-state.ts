@@ -1,8 +1,21 @@
 /** What the screen remembers of a preset's narration, beside what the trace says (timeline/narration.ts). */
-import type { Narration } from '../../timeline/narration.js';
+import type { PaceName } from '../../faults/pace.js';
+import type { Narration, Remark } from '../../timeline/narration.js';
 import { widthOf } from '../terminal/width.js';
 import type { Home } from './menu.js';
 import { tryPlanOf } from './tries.js';
+
+export type CaptionStop = {
+  readonly remark: Remark;
+  /**
+   * - 'countdown': it began in sight, and the user has done nothing since. It ends after the reading time.
+   * - 'kept': it waits for Space.
+   * - 'paused': the same after Z, but a fault or a request leaves the cluster paused.
+   */
+  readonly wait: 'countdown' | 'kept' | 'paused';
+  /** The pace of a live cluster, if it has changed since the event on the screen. */
+  readonly pace: PaceName | null;
+};
 
 export type NarrationState = {
   /** A preset with things to try has one row, also while it shows none. */
@@ -10,8 +23,10 @@ export type NarrationState = {
   /** How many remarks were told, and when the newest one came on the screen. */
   readonly toldCount: number;
   readonly toldAtMs: number;
-  /** Set while the run waits at the newest remark. One that `isKept` outlasts the reading time. */
-  readonly stop: { readonly isKept: boolean } | null;
+  /** Set while the run waits at a remark of its newest event. */
+  readonly stop: CaptionStop | null;
+  /** The remark at which a playback waits. */
+  readonly played: Remark | null;
   /** Whether the run has waited at the newest remark, and has gone on. */
   readonly isRead: boolean;
 };
@@ -19,13 +34,22 @@ export type NarrationState = {
 /** About 220 words a minute, and a look at the picture. */
 export const readingMsOf = (text: string): number => 1_500 + 45 * widthOf(text);
 
-/** Returns `state.narration` itself if nothing new was told. */
+/** Returns `state.narration` itself if nothing new was told, and null if the preset needs no rows. */
 export function updateNarration(
   { narration: known, home }: { readonly narration: NarrationState | null; readonly home: Home },
-  { remarks, captions, preset }: Narration,
-  nowMs: number,
-): NarrationState {
+  { remarks, captions, preset, isPlanOver, ending }: Narration,
+  { nowMs, mayControl }: { readonly nowMs: number; readonly mayControl: boolean },
+): NarrationState | null {
+  const hasTries = captions.length === 0 && tryPlanOf(preset, home.entries) !== undefined;
+  const isPlain = captions.length === 0 && isPlanOver;
+  if (isPlain && (ending?.type === 'changed' || (hasTries && !mayControl))) return null;
   if (known?.toldCount === remarks.length) return known;
-  const rows = captions.length === 0 && tryPlanOf(preset, home.entries) !== undefined ? 1 : 2;
-  return { rows: known?.rows ?? rows, toldCount: remarks.length, toldAtMs: nowMs, stop: null, isRead: false };
+  const fresh = { rows: hasTries ? 1 : 2, stop: null, played: null } as const;
+  return { ...(known ?? fresh), toldCount: remarks.length, toldAtMs: nowMs, isRead: false };
 }
+
+export const withStopChanged = (
+  narration: NarrationState | null,
+  change: Partial<CaptionStop>,
+): NarrationState | null =>
+  narration?.stop == null ? narration : { ...narration, stop: { ...narration.stop, ...change } };

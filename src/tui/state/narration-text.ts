@@ -1,5 +1,6 @@
 /** What a preset file says at the viewed event: a caption, what comes next, how far it is, or that it is over. */
 import { timedCommandOf } from '../../faults/grammar/timed-command.js';
+import { fastForwardSpeeds } from '../../faults/fast-forward.js';
 import { paces } from '../../faults/pace.js';
 import { isProposal, ownRequestCount, plansWork, timeLimitMsOf } from '../../schema/planned-requests.js';
 import type { TimedEvent } from '../../schema/preset.js';
@@ -24,20 +25,31 @@ export const remarksSoFar = (facts: NarratedFacts): readonly Remark[] =>
 export const endingSoFar = (facts: NarratedFacts): Ending | null =>
   facts.narration.endings.findLast(({ event }) => event <= shownEventOf(facts)) ?? null;
 
-/** The remark to be read now. If the run does not wait for one, it stays for its reading time, or until the next. */
-export function currentRemark(state: State, facts: NarratedFacts): Pick<Remark, 'number' | 'text'> | null {
-  if (state.narration === null || facts.endReason !== null || endingSoFar(facts)?.type === 'changed') return null;
-  const { stop, isRead, toldAtMs } = state.narration;
-  const { teaches } = facts.narration;
-  const remark = remarksSoFar(facts).at(-1);
-  if (remark === undefined) return teaches === null ? null : { number: 0, text: teaches };
+/**
+ * The remarks to be read now. A stop and a playback show one at a time. Otherwise those of one event stand together,
+ * for their reading time or until the next.
+ */
+export function currentRemarks(state: State, facts: NarratedFacts): readonly Pick<Remark, 'number' | 'text'>[] {
+  if (state.narration === null || facts.endReason !== null || endingSoFar(facts)?.type === 'changed') return [];
+  const { stop, played, isRead, toldAtMs } = state.narration;
+  const { teaches, captions } = facts.narration;
+  const newest = remarksSoFar(facts).at(-1);
+  if (newest === undefined) return teaches === null ? [] : [{ number: 0, text: teaches }];
   const isPresent = state.atEvent === null;
-  if (isPresent && (stop !== null || isRead)) return isRead ? null : remark;
+  if (isPresent && stop !== null) return [stop.remark];
+  if (isPresent && isRead) return [];
+  if (state.playbackSpeed !== null && captions.length > 0) return played?.event === state.atEvent ? [played] : [];
   // Virtual time jumps ahead in a silence, and stands still when a simulation has nothing left to do.
   const goesByWall = isPresent && facts.clockState === 'running';
-  const ageMs = goesByWall ? state.nowMs - toldAtMs : runningMsBetween(facts, remark.atMs, facts.elapsedMs);
-  return ageMs < readingMsOf(remark.text) ? remark : null;
+  const ageMs = goesByWall ? state.nowMs - toldAtMs : runningMsBetween(facts, newest.atMs, facts.elapsedMs);
+  const remarks = remarksSoFar(facts).filter(
+    (each) => each === newest || (each.event === newest.event && each.number > 0),
+  );
+  return ageMs < readingMsOf(textOfRemarks(remarks)) ? remarks : [];
 }
+
+export const textOfRemarks = (remarks: readonly Pick<Remark, 'text'>[]): string =>
+  remarks.map(({ text }) => text).join(' ');
 
 export const remarkLabel = (number: number, { captions }: Narration): string =>
   number === 0 ? 'Demo' : `${number}/${captions.length}`;
@@ -74,12 +86,17 @@ export function nextText(facts: NarratedFacts, columns: number): string | null {
   return truncate(`Next: ${command}`, columns - widthOf(end)) + end;
 }
 
-/** Such as "in 4 s", for a time of the plan. In a fast-forward, whose end nobody knows, it counts down faster. */
+/** Such as "in 4 s", for a time of the plan. Nobody knows how much a pace will fast-forward, so there it is "within". */
 function countdownText(presetMs: number, facts: NarratedFacts): string {
   const leftMs = (presetMs - facts.narration.presetMsAt(facts.elapsedMs)) * paces[facts.pace].timeScale;
   const seconds = Math.max(1, Math.ceil(leftMs / 1_000));
-  return seconds < 180 ? `in ${seconds} s` : `in ${Math.round(seconds / 60)} min`;
+  const word = fastForwardSpeeds[facts.pace] > 1 ? 'within' : 'in';
+  return seconds < 180 ? `${word} ${seconds} s` : `${word} ${Math.ceil(seconds / 60)} min`;
 }
+
+/** The next pace speeds up messages. But a wait for a timer is fast-forwarded already, and may even take longer. */
+export const isNextPaceFaster = ({ pace, clockSpeed, cluster }: RunFacts): boolean =>
+  fastForwardSpeeds[pace] === 1 || (clockSpeed === 1 && cluster.requests.waiting > 0);
 
 function areClientsIdle(facts: NarratedFacts): boolean {
   const { requests } = facts.cluster;
@@ -99,7 +116,9 @@ export function demoProgressOf(facts: NarratedFacts): { readonly text: string; r
   const underWay = (text: string) => ({ text, isUnderWay: true });
   const outcome = viewedEvent?.isPast === true ? null : narration.outcome;
   if (endingSoFar(facts)?.type === 'changed')
-    return standing(`${mayControl ? 'You have' : 'A user has'} changed the run, so the demo says no more.`);
+    return standing(
+      `${mayControl ? 'You have' : 'A user has'} changed the run${narration.captions.length > 0 ? ', so the demo says no more' : ''}.`,
+    );
   if (facts.verdict.state === 'violated') return standing('A property is violated: v shows the evidence.');
   if (!plansWork(preset)) return standing(`This preset plans no request${mayControl ? ': p sends one' : ''}.`);
   if (outcome?.state === 'failed') return standing(`Not as expected: ${outcome.text}.`);

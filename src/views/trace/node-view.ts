@@ -167,7 +167,7 @@ export type ClusterView = {
   /** For how long messages had already been waiting when this pause stopped the running time. 0 outside a pause. */
   readonly pauseLateMs: number;
   /** Converts a time of the trace to running time. The times in the views of nodes and messages are running time. */
-  readonly runningTime: Pick<RunningTime, 'msAt'>;
+  readonly runningTime: Pick<RunningTime, 'msAt' | 'heldSinceMs'>;
   readonly faultSettings: FaultSettings | null;
   /** The loss ratio of the fault rules that affect all links, from 0 to 1. */
   readonly lossRatio: number;

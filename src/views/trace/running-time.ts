@@ -57,6 +57,19 @@ export class RunningTime {
     return next === undefined ? Number.POSITIVE_INFINITY : next.atMs - timestampResolutionMs;
   }
 
+  /** When the hold began in which the cluster is now; null if there is none. */
+  get heldSinceMs(): number | null {
+    const newest = this.#changes[this.#count - 1];
+    return newest?.kind === 'hold' && newest.change === 'paused' ? newest.atMs : null;
+  }
+
+  /** The moment at which `runningMs` have passed since `fromMs`, or at which a user pauses the cluster before that. */
+  momentAfter(fromMs: number, runningMs: number): number {
+    const toMs = this.lastMomentAt(this.msAt(fromMs) + runningMs);
+    const countAt = (atMs: number): number => this.#countBefore((change) => change.atMs > atMs);
+    return this.#changes.slice(countAt(fromMs), countAt(toMs)).find(({ kind }) => kind === 'pause')?.atMs ?? toMs;
+  }
+
   #countBefore(isLater: (change: ClockChangeRecord) => boolean): number {
     const newest = this.#changes[this.#count - 1];
     return newest !== undefined && isLater(newest) ? firstPlace(this.#changes, isLater) : this.#count;

@@ -66,8 +66,15 @@ export async function watch(name: string, { seed = 1, set = [], disguise = (sess
     isStopped,
     wait,
     until,
-    /** The two rows above the keys, as one text without the word PAUSED. */
-    told: () => screen().slice(-3, -1).join(' ').replace('PAUSED', '').replaceAll(/ +/g, ' ').trim(),
+    /** The two rows above the keys, as one text without the countdown and the word PAUSED. */
+    told: () =>
+      screen()
+        .slice(-3, -1)
+        .join(' ')
+        .replace(/^( \S+) \d+s /, '$1 ')
+        .replace('PAUSED', '')
+        .replaceAll(/ +/g, ' ')
+        .trim(),
     untilCaption: (number: number) => until(() => (store.facts.narration?.remarks.at(-1)?.number ?? 0) >= number),
     async untilEnd() {
       await until(() => store.facts.narration?.ending != null);
