@@ -47,9 +47,12 @@ export const captionKeys: KeySection = {
     {
       keys: 'space',
       rank: 1,
-      // A window that has become too low for the caption must still say how to go on.
-      currentHint: (state) => (state.narration?.stop != null && !isNarrationOn(state) ? 'go on' : null),
-      label: 'go on from a caption. If a page or the past hides the caption, show it first',
+      // A long caption leaves no room for hints in its rows, and a low window has no such rows.
+      currentHint(state) {
+        const wait = state.narration?.stop?.wait;
+        return wait === undefined || wait === 'countdown' || isLookingAway(state) ? null : 'go on';
+      },
+      label: 'go on with the demo. If a page or the past hides its caption, this shows the caption first',
       effect: goOnWithDemo,
     },
   ],

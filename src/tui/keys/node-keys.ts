@@ -122,7 +122,7 @@ export const nodeKeys: KeySection = {
       hint: 'pause node',
       currentHint: (state, facts) =>
         expectedNode(state, facts, state.selected)?.processState === 'paused' ? 'resume' : null,
-      label: 'pause the selected node (SIGSTOP), or resume it. In a demo with captions, only z does',
+      label: 'pause the selected node (SIGSTOP), or resume it',
       effect: withSelectedNode((node) => (node.processState === 'paused' ? resumeNode(node) : pauseByKey(node))),
       whyUnavailable: mayPauseNode,
     },

@@ -26,18 +26,63 @@ export function fileWith(text: string, name = 'mine.yaml'): string {
 export const presetFile = (data: object): string =>
   fileWith(JSON.stringify({ title: 'Mine', teaches: 'A lesson.', ...data }));
 
-type Options = { seed?: number; set?: readonly string[]; disguise?: (session: Session) => Session };
+/** Its first two captions share an event. */
+export const sharedEventDemo = (): string =>
+  presetFile({
+    nodes: { proposers: 1, acceptors: 3, learners: 1 },
+    clients: [{ value: 'tea' }],
+    captions: [
+      { when: 'a1 receives prepare', say: 'Asked.' },
+      { when: 'a1 promises', say: 'Promised.' },
+      { when: 'chosen', say: 'Chosen.' },
+    ],
+  });
 
-export async function watch(name: string, { seed = 1, set = [], disguise = (session) => session }: Options = {}) {
+/** Like a live cluster, it reports in batches, and runs on until it is held. */
+export const asCluster =
+  (holds: Set<unknown>, change = (record: TraceRecord) => record) =>
+  (run: Session): Session => ({
+    kind: 'live',
+    mayControl: true,
+    ended: run.ended,
+    close: () => run.close(),
+    request: (request) => run.request(request),
+    subscribe(listener) {
+      return run.subscribe((records) => {
+        listener(records.map((each) => (each.kind === 'run' ? { ...each, isTimeOrdered: true } : change(each))));
+      });
+    },
+    async holdUntil(isReady) {
+      holds.add(isReady);
+      await new Promise(setImmediate);
+      run.clock?.stop();
+      await isReady();
+      holds.delete(isReady);
+      let isPaused = false;
+      run.subscribe((records) => {
+        isPaused = records.findLast((record) => record.kind === 'pause')?.change === 'paused';
+      })();
+      if (holds.size === 0 && !isPaused) run.clock?.run();
+    },
+  });
+
+/** `next` is the preset that the user may open afterwards. */
+type Options = { next?: string; seed?: number; set?: readonly string[]; disguise?: (session: Session) => Session };
+
+export async function watch(name: string, { next, seed = 1, set = [], disguise = (session) => session }: Options = {}) {
   const preset = await presetWith(name, [...set, `seed=${seed}`]);
+  const nextPreset = next === undefined ? null : await presetWith(next, []);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const wallClock = createHandClock();
-  const simulation = createSimulatedSession({ preset, seed, createMachine, wallClock, isRunning: true });
+  const options = { seed, createMachine, wallClock, isRunning: true };
+  const simulation = createSimulatedSession({ ...options, preset });
   const records: TraceRecord[] = [];
   simulation.subscribe((batch) => void records.push(...batch));
   const onViolation = vi.fn();
-  const start = async () => ({ ok: true, session: disguise(simulation), onViolation }) as const;
+  const later = nextPreset === null ? [] : [createSimulatedSession({ ...options, preset: nextPreset })];
+  const sessions = [simulation, ...later];
+  const start = async () => ({ ok: true, session: disguise(sessions.shift() ?? simulation), onViolation }) as const;
   const dashboard = await openDashboardOn(name, async () => ({ ok: true, start }), wallClock);
   const { store } = dashboard;
   store.dispatch({ type: 'offered', entries: builtInEntries([{ ...preset, family: 'log' }]) });

@@ -5,6 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
+import { recordedSession } from '../../../src/recording/session.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { testSeeds } from '../../seeds.js';
 import { presetFile, watch } from './audience.js';
@@ -16,10 +17,11 @@ const decree = { nodes: { proposers: 1, acceptors: 3, learners: 1 }, clients: [{
 
 test('a plan says what comes, and an idle cluster fast-forwards to it', async () => {
   const demo = await watch(presetFile(store('propose put B 1', 'kill leader', 'heal all', 'propose get B')));
+  await demo.until(() => demo.told().includes('0 of 2 answered · + is faster'));
   await demo.until(() => demo.store.facts.cluster.requests.answered === 1);
-  expect(demo.told()).toMatch(/^Next: kill leader, in 1\d s B plan 1 of 2 answered · \+ is faster/);
+  expect(demo.told()).toMatch(/^Next: kill leader, within 1\d s B plan 1 of 2 answered T hide/);
   await demo.type('B');
-  expect(demo.screen().join('\n')).toMatch(/Planned *\n.*kill leader *\n +in 3\d s +heal all *\n.*propose get B/);
+  expect(demo.screen().join('\n')).toMatch(/Planned *\n.*kill leader *\n +within 3\d s +heal all *\n.*propose get B/);
   await demo.type('esc');
   await demo.untilEnd();
   expect(demo.told()).toMatch(/^End 2 operations answered/);
@@ -95,6 +97,34 @@ test('a preset with things to try shows the plan of its user first, in its one r
   ]);
   await wait(20_000);
   expect(screen().at(-2)).toMatch(/^ Try \d/);
+});
+
+test('after the last caption, the row says so, and offers the next demo', async () => {
+  const { until, told, untilCaption, isStopped } = await watch('bank', {
+    set: ['captions=[{when: leads, say: Look.}]'],
+  });
+  await untilCaption(1);
+  await until(() => !isStopped());
+  expect(told()).toMatch(/^That was the last caption\. S again ] next /);
+});
+
+test('a preset without captions gives its rows back after a change, and so does the replay of a main preset', async () => {
+  const mine = await watch(presetFile(store()));
+  await mine.type(...'pget A', 'enter');
+  expect(mine.store.state.narration).toBeNull();
+  const { records } = await watch('replicas');
+  const replay = await watch('replicas', { disguise: () => recordedSession(records) });
+  expect(replay.store.state.narration).toBeNull();
+});
+
+test.each([
+  ['run3', 'Demo '],
+  ['minority', "T shows this demo's captions."],
+])('after T in %s, the next demo is not silent', async (name, text) => {
+  const { store, type, screen } = await watch(name, { next: 'adopt' });
+  await type('T', ...':sim adopt', 'enter');
+  if (store.state.overlay !== null) await type('y');
+  expect(screen().join()).toContain(text);
 });
 
 const commands = [
