@@ -282,13 +282,13 @@ const disagree = (record: TraceRecord): TraceRecord => {
 test('a caption is not lost behind the evidence of a violation', async () => {
   const holds = new Set();
   const set = ['captions=[{when: learns, say: One.}, {when: learns, say: Two.}]'];
-  const { store, records, type, told, untilCaption } = await watch('adopt', {
+  const { store, records, type, told, screen, untilCaption } = await watch('adopt', {
     set,
     disguise: asCluster(holds, disagree),
   });
   await untilCaption(2);
   await type('v');
-  expect(store.state.evidence).not.toBeNull();
+  expect(screen().join()).toMatch(/^(?=.*VIOLATED)(?=.*PAUSED)(?!.*Two\.)/i);
   await type('space');
   expect(told()).toContain('2/2 Two.');
   await type('space');

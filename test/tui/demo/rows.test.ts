@@ -108,7 +108,7 @@ test('after the last caption, the row says so, and offers the next demo', async 
   expect(told()).toMatch(/^That was the last caption\. S again ] next /);
 });
 
-test('a preset without captions gives its rows back after a change, and so does the replay of a main preset', async () => {
+test('a preset without captions frees its rows after a change, as does the replay of a main preset', async () => {
   const mine = await watch(presetFile(store()));
   await mine.type(...'pget A', 'enter');
   expect(mine.store.state.narration).toBeNull();
