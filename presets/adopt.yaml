@@ -16,7 +16,7 @@ headless: normal
 expect: { outcome: decided, within: 10s }
 captions:
   - when: a3 accepts tea
-    say: "Only a3 gets to vote for tea. One vote of three is no majority, so nothing is chosen yet."
+    say: "Only a3 gets to vote for tea. That is no majority, so nothing is chosen. The cut keeps c7 from taking tea to p1 or p2."
   - when: a5 crashes
     say: "Nobody can ask a5 now whether it voted for tea too. And without a5, every majority includes a3."
   - when: p1 adopts

@@ -15,7 +15,8 @@ expect: { outcome: answered, within: 20s }
 captions:
   - when: r0 crashes
     say: "r0 has sent one proposal, and dies before the next. Three votes choose it for good, even if no leader counts them."
-  - when: adopts slot 0
-    say: "Any majority includes one of those voters. So the new leader hears of the message, and must propose it again."
-  - when: executes slot 0
+  # In a few runs, the others learn slot 0 before r0 dies, and nobody has to adopt it.
+  - when: leads
+    say: "Any majority includes one of those voters. So the new leader proposes the message again, unless it knows it is chosen."
+  - when: executes
     say: "The votes have outlived r0, so the message keeps slot 0. If it was sent again, it gets two slots, but runs once."
