@@ -5,7 +5,7 @@ import { protocolOf } from '../protocols/layouts.js';
 import type { Caption, Preset } from '../schema/preset.js';
 import { detailKindOf, type FactVerb, factVerbs, isBallotText, parseFactPattern } from '../views/trace/named-facts.js';
 import { messageNamesIn } from '../views/words/message-words.js';
-import { didYouMean } from '../views/words/nearest.js';
+import { didYouMean, nearestName } from '../views/words/nearest.js';
 import { invalidPreset, type PresetResult } from './check.js';
 import { captionsShape, captionWidthMax } from './shapes/common-shape.js';
 import { type Problem, quote, type UncheckedPreset, valueAtPath } from './shapes/problem.js';
@@ -14,6 +14,19 @@ import { type Problem, quote, type UncheckedPreset, valueAtPath } from './shapes
 const harmlessKeys: readonly string[] = ['pace', 'seed', 'title', 'teaches', 'captions'];
 
 const processVerbs: readonly FactVerb[] = ['crashes', 'pauses', 'resumes'];
+
+/** What people write for a verb: the command that causes it, or the words of the log. */
+const synonyms: { readonly [verb in FactVerb]?: readonly string[] } = {
+  crashes: ['kill', 'killed', 'stop', 'stops', 'stopped', 'crash', 'dies', 'dead', 'down', 'fails', 'exits'],
+  restarts: ['restarted', 'recovers'],
+  leads: ['elected', 'wins'],
+  accepts: ['votes', 'accepted'],
+  rejects: ['refuses', 'rejected'],
+  chosen: ['decided'],
+  learns: ['decides', 'learned'],
+  executes: ['applies', 'applied'],
+  'gets-answer': ['answer', 'answered'],
+};
 
 /** `written` is the data of the file, and `source` the same after `--set`, from which `preset` was made. */
 export async function withNarration(preset: Preset, source: UncheckedPreset, written: unknown): Promise<PresetResult> {
@@ -37,8 +50,12 @@ function problemOfMoment({ when }: Caption, preset: Preset): string | null {
   const labels = allNodes(configuration).map((node) => labelOf(configuration, node));
   const pattern = parseFactPattern(when);
   if (pattern?.verb == null) {
+    const words = when.split(' ');
+    const meant = meantVerb(words);
     const expected = `expected [NODE] VERB [DETAIL], such as "${labels[0]} crashes", found ${quote(when)}`;
-    return `${expected}; use one of these verbs: ${factVerbs.join(', ')}`;
+    if (meant === null) return `${expected}; use one of these verbs: ${factVerbs.join(', ')}`;
+    const node = words.find((word) => labels.includes(word));
+    return `${expected}; did you mean ${quote(node === undefined ? meant : `${node} ${meant}`)}?`;
   }
   const { node, verb, detail } = pattern;
   if (node !== null && !labels.includes(node))
@@ -46,6 +63,13 @@ function problemOfMoment({ when }: Caption, preset: Preset): string | null {
   if (trace !== 'steps' && !processVerbs.includes(verb))
     return `"${verb}" needs the steps of the nodes, which "trace: ${trace}" leaves out; remove that setting`;
   return detail === null ? null : problemOfDetail(verb, detail, preset);
+}
+
+function meantVerb(words: readonly string[]): string | null {
+  const verbs = words.flatMap(
+    (word) => factVerbs.find((verb) => synonyms[verb]?.includes(word)) ?? nearestName(word, factVerbs, 1) ?? [],
+  );
+  return verbs[0] ?? null;
 }
 
 function problemOfDetail(verb: FactVerb, detail: string, { configuration }: Preset): string | null {

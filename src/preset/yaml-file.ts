@@ -197,9 +197,17 @@ function firstLine(message: string): string {
   return line.replace(/[.:]$/, '');
 }
 
-/** Rewords the YAML parser's messages about brackets, which are full of the parser's own terms. */
+/** Rewords the YAML parser's messages about brackets and quotes, which are full of the parser's own terms. */
 const plainYamlMessage = (message: string): string =>
   message
+    .replace(
+      /^Nested mappings are not allowed in compact mappings$/,
+      'put a text with a colon in quotes, or check that the next line is not indented too far',
+    )
+    .replace(
+      /^(?:Unexpected scalar at node end|Plain value cannot start with .*)$/,
+      'put the whole text in quotes, of a kind that the text itself does not contain',
+    )
     .replace(/^Flow (?:sequence|map) .*end with a (.)$/, 'a closing $1 is missing, or a line is not indented enough')
     .replace(
       /^(?:Block collections are not allowed within flow collections|Unexpected flow-(?:seq|map)-start at node end)$/,

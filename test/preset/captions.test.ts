@@ -9,6 +9,10 @@ import { presetWith } from '../tui/scene.js';
 
 test.each([
   [{ when: 'r0 dies' }, 'captions[0].when: expected [NODE] VERB [DETAIL], such as "r0 crashes", found "r0 dies"'],
+  [{ when: 'r2 is killed' }, 'did you mean "r2 crashes"?'],
+  [{ when: 'pause r1' }, 'did you mean "r1 pauses"?'],
+  [{ when: 'a leader is elected' }, 'did you mean "leads"?'],
+  [{ when: 'r0 sings' }, 'use one of these verbs: submits, '],
   [{ when: '1.r0' }, 'expected [NODE] VERB [DETAIL]'],
   [{ when: 'leader crashes' }, 'expected a node (r0, r1, r2, c3, c4) before "crashes", found "leader"'],
   [{ when: 'crashes r0' }, 'expected nothing after "crashes", found "r0"'],
@@ -21,6 +25,23 @@ test.each([
   const overrides = [`captions=${JSON.stringify([{ when: 'leads', say: 'Look.', ...caption }])}`];
   const loaded = await loadPreset('replicas', { presetsFolder: 'presets', overrides });
   expect(loaded).toEqual({ ok: false, reason: expect.stringContaining(reason) });
+});
+
+test.each([
+  ['{ when: leads, say: TEXT }', 'Without r2, both others must vote.'],
+  ['{ when: leads, say: TEXT }', 'Well, then'],
+  ['{ when: leads, say: TEXT }', 'Now, phase 1: ask.'],
+  ['{ when: leads, say: TEXT }', 'Phase 1: ask.'],
+  ['when: leads\n    say: TEXT', 'Phase 1: ask.'],
+  ['when: leads\n    say: TEXT', '"thé" is chosen.'],
+  ['when: leads\n    say: TEXT', '`put` is chosen.'],
+])('in %j, the advice for %j is to use quotes, which helps', async (form, say) => {
+  const load = (text: string) => {
+    const file = fileWith(`title: A\nteaches: B\nf: 1\nclients: [{}]\ncaptions:\n  - ${form.replace('TEXT', text)}\n`);
+    return loadPreset(file, { presetsFolder: 'presets', overrides: [] });
+  };
+  expect(await load(say)).toEqual({ ok: false, reason: expect.stringMatching(/in (single )?quotes/) });
+  expect(await load(`'${say}'`)).toHaveProperty('preset.narration.captions.0.say', say);
 });
 
 test('a moment that the trace leaves out is refused', async () => {

@@ -131,6 +131,8 @@ const keyMistakes = new WeakMap<v.BaseIssue<unknown>, KeyMistake>();
 
 export const keyMistakeOf = (issue: v.BaseIssue<unknown>): KeyMistake | null => keyMistakes.get(issue) ?? null;
 
+const commaAdvice = 'If it is the rest of a text with a comma, put the whole text in quotes';
+
 /**
  * A schema for a mapping. Unknown keys are errors, which `adviceFor` may explain. If a key is missing, the error
  * describes the expected value.
@@ -151,9 +153,11 @@ export function sectionShape<const Entries extends v.ObjectEntries>(
       const section = names.find((name) => hasKey(entries[name], key));
       if (section !== undefined) return `unknown key; did you mean ${section}.${key}?`;
       const meant = nearestName(key, names, Math.round(key.length / 3));
-      if (meant === null) return `unknown key (known: ${names.join(', ')})`;
+      // YAML reads `{ say: Well, then }` as two keys, of which the second has no value.
+      const mayBeText = last?.value === null || key.includes(' ');
+      if (meant === null) return `unknown key (known: ${names.join(', ')})${mayBeText ? `. ${commaAdvice}` : ''}`;
       keyMistakes.set(issue, { kind: 'misspelled', meant });
-      return `unknown key; did you mean ${meant}?`;
+      return `unknown key; did you mean ${meant}?${mayBeText ? ` ${commaAdvice}` : ''}`;
     }
     const entry = entries[key];
     const isMissingKey = issue.input === undefined && entry !== undefined && issue.expected === `"${key}"`;
