@@ -11,7 +11,7 @@ import { createMachine } from '../../protocols/machines.js';
 import { appSettings } from '../../preset/app-settings.js';
 import type { PresetResult } from '../../preset/check.js';
 import { loadPreset, type PresetsLocation } from '../../preset/load.js';
-import type { Preset } from '../../schema/preset.js';
+import { type Preset, withoutNarration } from '../../schema/preset.js';
 import { recordingLine } from '../../schema/released-names.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { withBugs } from '../../sim/gallery/broken-versions.js';
@@ -37,6 +37,7 @@ import { missingPartProblem } from './missing-part.js';
 import { simulateProtocolFile } from '../../protocols/own/commands/sim.js';
 import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
+import { captionCheckOf } from '../output/caption-check.js';
 import { createProgressLine } from '../output/progress-line.js';
 import { missingWorkloadOf } from '../../preset/kind.js';
 import { idleFaultWarnings } from '../../views/trace/idle-faults.js';
@@ -63,7 +64,7 @@ export async function runSimCommand(
   const misfit = missingPartProblem(loaded.preset.name, labOf(loaded.preset.configuration), options, quirks);
   if (misfit !== null) return exitWithUsageError(misfit);
   const small = options.small === true ? labOf(loaded.preset.configuration).smallPresetOf?.(loaded.preset) : undefined;
-  const preset = withBugs(small ?? loaded.preset, quirks);
+  const preset = withBugs(small === undefined ? loaded.preset : withoutNarration(small), quirks);
   const tooLarge = options.seeds === undefined && runModeOf(options) === 'plain' ? simulationSizeProblem(preset) : null;
   if (tooLarge !== null) return exitWithUsageError(tooLarge);
   const isRandom = options.seeds !== undefined || runModeOf(options) !== 'plain';
@@ -72,7 +73,7 @@ export async function runSimCommand(
     printNotice("--small leaves out the preset's planned requests and faults. To run them, use --seed alone");
   if (replaced !== null) printNotice(`${replaced}. To run them, use --seed without --swarm or --strokes`);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
-  if (options.seeds === undefined) return simulateOneSeed(preset, options);
+  if (options.seeds === undefined) return simulateOneSeed(preset, options, installation);
   const [{ simulateMany }, { presetSweep }] = await Promise.all([import('./seeds.js'), import('./preset-sweep.js')]);
   return simulateMany(presetSweep(preset, options.seeds, options), options.seeds, options);
 }
@@ -167,9 +168,10 @@ async function shrinkOneSeed(preset: Preset, options: SimCommandOptions): Promis
   });
 }
 
-async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Promise<number> {
+async function simulateOneSeed(preset: Preset, options: SimCommandOptions, place: PresetsLocation): Promise<number> {
   const seed = Number(options.seed ?? preset.seed);
   const mode = runModeOf(options);
+  const captions = mode === 'plain' ? await captionCheckOf(preset, place) : null;
   const recording: TraceRecord[] = [];
   const traffic = createTrafficFormatter();
   const lines: string[] = [];
@@ -177,6 +179,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
   let records = 0;
   const onRecord = (record: TraceRecord): void => {
     records++;
+    captions?.fold(record);
     progress.show(
       () => `${formatThousands(records)} records, at ${(record.atMs / 1000).toFixed(1)} s of simulated time`,
     );
@@ -208,6 +211,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions): Prom
     options,
   );
   for (const warning of idleFaultWarnings(trial.idleFaults ?? [])) printNotice(warning);
+  const captionWarning = captions?.warning() ?? null;
+  if (captionWarning !== null) printNotice(captionWarning);
   const missing = mode === 'plain' && trial.outcome.state === 'failed' ? missingWorkloadOf(preset) : null;
   if (missing !== null) printNotice(`the preset "${preset.name}" ${missing.reason}; ${missing.advice}`);
   printTraceSize(trial, decisionUnitOf(preset.configuration), options);

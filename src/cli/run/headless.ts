@@ -48,7 +48,7 @@ async function runHeadless(
   if (options.record !== undefined) cluster.keepTrace(options.record);
   try {
     const watchesOn = userProtocol !== undefined;
-    const code = await judgeCluster(cluster, { preset, pace, options, interruption, watchesOn });
+    const code = await judgeCluster(cluster, { preset, pace, options, installation, interruption, watchesOn });
     return reportRecording(cluster, code);
   } finally {
     await cluster.close();
@@ -59,6 +59,7 @@ type HeadlessRun = {
   readonly preset: Preset;
   readonly pace: PaceName;
   readonly options: RunOptions;
+  readonly installation: Installation;
   readonly interruption: Interruption;
   /** Whether the run goes on after its outcome is known: through its planned faults, and for `afterWorkMs` more. */
   readonly watchesOn: boolean;
@@ -71,17 +72,19 @@ const overtimeMaxMs = 600_000;
 
 async function judgeCluster(
   cluster: OwnedClusterSession,
-  { preset, pace, options, interruption, watchesOn }: HeadlessRun,
+  { preset, pace, options, installation, interruption, watchesOn }: HeadlessRun,
 ): Promise<number> {
   // Import these modules only now, so that loading them overlaps with the workers' start-up.
   const [
     { watchSession },
     { exitCodeOf, liveSeedText, printExpectation, printResult },
     { IdleFaults, idleFaultWarnings },
+    captions,
   ] = await Promise.all([
     import('../output/watch.js'),
     import('../output/verdict-lines.js'),
     import('../../views/trace/idle-faults.js'),
+    import('../output/caption-check.js').then(({ captionCheckOf }) => captionCheckOf(preset, installation)),
   ]);
   const idle = new IdleFaults();
   let idleFaults: readonly IdleFault[] | undefined;
@@ -90,6 +93,7 @@ async function judgeCluster(
       // The trace may be far behind when the run ends, so the list is taken where the trace shows that end.
       if (isShutdown(record)) idleFaults ??= idle.list();
       idle.fold(record);
+      captions?.fold(record);
     }
   });
   const { timeScale } = paces[pace];
@@ -177,6 +181,8 @@ async function judgeCluster(
   printResult(verdict, result, liveSeedText(preset.seed), options);
   if (verdict.state !== 'violated')
     for (const warning of idleFaultWarnings(idleFaults ?? idle.list())) printNotice(warning);
+  const captionWarning = captions?.warning() ?? null;
+  if (captionWarning !== null) printNotice(captionWarning);
   const ownFault = watch.fatalError();
   if (ownFault !== null && verdict.state !== 'violated') {
     printNotice(ownFault.sentence);

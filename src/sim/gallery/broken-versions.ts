@@ -27,7 +27,8 @@ export function withBugs(preset: Preset, quirks: readonly BugName[]): Preset {
   const untold = all.filter((quirk) => !preset.title.includes(quirk));
   if (all.length === 0) return preset;
   return {
-    ...withoutNarration(preset),
+    // A preset's captions were written for its own bugs.
+    ...(quirks.length === 0 ? preset : withoutNarration(preset)),
     title: untold.length === 0 ? preset.title : `${preset.title}, ${bugTitleSuffix(untold)}`,
     quirks: all,
   };
