@@ -1,13 +1,12 @@
 /** On the page of a lecture's run: the text of the current step, with links to the steps before and after it. */
-import { create, elementById, replaceContent } from './elements.js';
+import { create, replaceContent } from './elements.js';
 import type { PageLecture } from './page-data.js';
+import { addBar } from './page-shell.js';
 
 /** `hash` is the address at which the page was opened, such as "#event-12". */
 export function showLecture({ page, steps }: PageLecture, hash: string): void {
   const bar = create('nav', { id: 'lecture', 'aria-label': 'Steps of the lecture' });
-  // On a phone the description of the moment lies below the diagram, where the text of the step would be out of sight.
-  const moment = elementById('moment');
-  (moment.offsetTop > elementById('events').offsetTop ? moment.parentElement : moment)?.prepend(bar);
+  addBar(bar);
   const link = (index: number, text: string): HTMLElement | string => {
     const step = steps[index];
     if (step === undefined) return '';

@@ -51,6 +51,12 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
 
 export const showAddress = createAddressBar((address) => history.replaceState(null, '', address));
 
+/** Puts a bar above the description of the moment. On a phone that is out of sight, so the bar goes to the top. */
+export function addBar(bar: HTMLElement): void {
+  const moment = elementById('moment');
+  (moment.offsetTop > elementById('events').offsetTop ? moment.parentElement : moment)?.prepend(bar);
+}
+
 /** Scrolls to an element, which may lie below the window. */
 export const bringIntoSight = (id: string): void => elementById(id).scrollIntoView({ block: 'nearest' });
 

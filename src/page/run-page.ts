@@ -20,13 +20,14 @@ import {
   type WhatIf,
   whatIfOf,
 } from './what-if.js';
+import { CaptionBar } from './caption-bar.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
 import { showCertificate, showComparison, showHeadline, showNodes, showVerdict } from './moment-pane.js';
 import { bringIntoSight, type PageKey, showAddress, startPage } from './page-shell.js';
 import { type PictureHit, PicturePane } from './picture-pane.js';
 import { factsAt, type RunScene, runSceneOf, type SceneMessage, scenesBetween } from './run-scene.js';
-import { openingRowOf, type RunStory, runStoryOf } from './run-story.js';
+import { adjacentRow, openingRowOf, type RunStory, runStoryOf } from './run-story.js';
 import { explainLastRecord } from '../views/sentences/explanations.js';
 
 /** A branch of the run. `firstRow` is its first row that differs from the recording. */
@@ -42,6 +43,7 @@ export class RunPage {
   readonly #configuration: ClusterLayout;
   readonly #diagram = new DiagramPane(elementById('diagram'), elementById('heads'));
   readonly #picture = new PicturePane((hit) => this.#choose(hit));
+  readonly #captionBar: CaptionBar | null;
   #scene: RunScene | null = null;
   #story: RunStory;
   #branch: Branch | null = null;
@@ -69,6 +71,8 @@ export class RunPage {
     fill('title', preset.title);
     fill('teaches', preset.teaches);
     fill('ballots', this.#ballotExample());
+    const captionCount = preset.narration?.captions.length ?? 0;
+    this.#captionBar = captionCount === 0 ? null : new CaptionBar(captionCount);
     const { arrows } = this.#recorded;
     const hasPhases = arrows.some(({ view }) => messagePhase(view.message.type) !== 'other');
     document.body.classList.toggle('without-phases', !hasPhases);
@@ -87,7 +91,12 @@ export class RunPage {
   }
 
   #keys(): readonly PageKey[] {
+    const captionKeys: readonly PageKey[] = [
+      ['n', 'go to the next caption', () => this.#goToCaption(1)],
+      ['N', 'go to the previous caption', () => this.#goToCaption(-1)],
+    ];
     return [
+      ...(this.#captionBar === null ? [] : captionKeys),
       ['→ ArrowRight', 'one step forward', () => this.#stepForward(stepMotionMs, this.#story.stepRow(this.#row, 1))],
       ['← ArrowLeft', 'one step back', () => this.go(this.#story.stepRow(this.#row, -1))],
       ['. ArrowDown j', 'one event forward', () => this.#stepForward(stepMotionMs)],
@@ -210,6 +219,7 @@ export class RunPage {
     fill('when', `${formatSeconds(row.atMs)} s · event ${row.event} of ${feed.timeline.total}`);
     fill('sentence', `${actingNodeNames(row, diagramNames)} ${rowSentence(row, diagramNames)}.`.trim());
     fill('lesson', explainLastRecord(feed.timeline.explanationRecords(row.event)).join(' '));
+    this.#captionBar?.show(this.#story, this.#row, { isBranch: this.#story !== this.#recorded });
     const moment = this.#momentAt(event);
     this.#scene = runSceneOf(this.#story, this.#row, moment);
     if (this.#chosen?.messageKey != null && this.#message === undefined) this.#chosen = null;
@@ -346,7 +356,7 @@ export class RunPage {
       fill('notice', `Not possible: ${branched.reason}.`);
       return;
     }
-    const story = runStoryOf(branched.records);
+    const story = runStoryOf(branched.records, { changedAtEvent: (changes[0] ?? last).event });
     // A message is changed in a pause, and shows its fate when that is over.
     const resumed = branched.records.findIndex(
       (record, index) =>
@@ -398,11 +408,15 @@ export class RunPage {
     }
     if (this.#row === this.#story.rows.length - 1) this.go(0);
     fill('play-word', 'Pause');
-    this.#replayTimer = setInterval(() => {
-      if (this.#row === this.#story.rows.length - 1) this.#holdReplay();
-      else this.#stepForward(replayStepMs);
-    }, replayStepMs);
+    this.#replayTimer = setInterval(() => this.#playRow(), replayStepMs);
+    this.#playRow();
+  }
+
+  /** The replay pauses at a caption, and at the end. */
+  #playRow(): void {
     this.#stepForward(replayStepMs);
+    const { rows, captions } = this.#story;
+    if (this.#row === rows.length - 1 || captions.some(({ row }) => row === this.#row)) this.#holdReplay();
   }
 
   #holdReplay(): void {
@@ -412,10 +426,15 @@ export class RunPage {
   }
 
   #goToMilestone(direction: -1 | 1): void {
-    const { milestoneRows } = this.#story;
-    const next =
-      direction === 1 ? milestoneRows.find((row) => row > this.#row) : milestoneRows.findLast((row) => row < this.#row);
-    if (next !== undefined) this.go(next);
+    const row = adjacentRow(this.#story.milestoneRows, this.#row, direction);
+    if (row !== null) this.go(row);
+  }
+
+  #goToCaption(direction: -1 | 1): void {
+    const row = this.#story.captionRow(this.#row, direction);
+    if (row === null) return;
+    this.#holdReplay();
+    this.go(row);
   }
 
   #goToViolation(): void {

@@ -275,6 +275,39 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     return browser.evaluate(`axe.run({ rules: ${rules} }).then(({ violations }) =>
         violations.map(({ id, nodes }) => id + ' ' + nodes[0].target))`);
   };
+
+  test('a demo shows its captions as text, and a what-if hides the later ones', async () => {
+    const markup = '<b>Grüße</b> &amp; </script> 茶';
+    const captions = [
+      { when: 'a1 receives prepare', say: markup },
+      { when: 'a1 promises', say: 'Promised.' },
+      { when: 'chosen', say: 'Chosen.' },
+    ];
+    const cluster = { nodes: { proposers: 1, acceptors: 3, learners: 1 }, clients: [{ value: 'tea' }] };
+    writeFileSync(file('demo.yaml'), JSON.stringify({ title: 'Demo', teaches: 'A lesson.', ...cluster, captions }));
+    await run('sim', file('demo.yaml'), '--record', file('demo.ndjson'));
+    await run('export', file('demo.ndjson'), '--as', 'html', '--out', file('demo.html'));
+    await browser.setWindow(wide);
+    await browser.open(file('demo.html'));
+    await browser.until(`${textOf('actions')} !== ''`);
+    await browser.click("document.querySelector('[data-key=n]')");
+    const shared = `1/3 ${markup}2/3 Promised.`;
+    expect(await shown('caption')).toBe(shared);
+    expect(await findings()).toEqual([]);
+    for (const key of 'n,') await browser.press(key);
+    expect(await shown('caption')).toBe('');
+    await browser.press('m');
+    expect([await shown('caption'), await shown('play')]).toEqual(['3/3 Chosen.No caption follows.', 'Play m']);
+    // A duplicated message leaves no fault in the trace, and tea is still chosen.
+    for (const key of 'Nf2') await browser.press(key);
+    await browser.until(`${textOf('caption')}.startsWith('Your change hides')`);
+    for (const key of 'GN') await browser.press(key);
+    expect(await shown('caption')).toContain(shared);
+    for (const key of 'Vn') await browser.press(key);
+    expect(await shown('caption')).toContain('3/3');
+    expect(browser.problems).toEqual([]);
+  });
+
   const isInSight = (id: string): string => `(({ top }) => top >= 0 && top + 20 < innerHeight)(
       document.getElementById('${id}').getBoundingClientRect())`;
 

@@ -74,3 +74,19 @@ test.each([
   const story = runStoryOf(await simulatedRecords(preset));
   expect(openingRowOf(story)).toBe(story.arrows.find(({ view }) => view.message.type === type)?.sentRow);
 });
+
+// The diagram would merge the crashes of `minority`, and leave out the exit of a killed node in `adopt`.
+test.each(['adopt', 'minority'])('each caption of %s has the row of its own event, where a step ends', async (name) => {
+  const { captions, rowEvents, feed, stepRow } = runStoryOf(await simulatedRecords(name));
+  expect(captions).toHaveLength(4);
+  expect(captions.map(({ row }) => rowEvents[row])).toEqual(feed.narration?.remarks.slice(1).map(({ event }) => event));
+  for (const { row } of captions) expect(stepRow(row - 1, 1)).toBe(row);
+});
+
+test('a part of a run has only its own captions', async () => {
+  const records = await simulatedRecords('adopt');
+  const [, , second, third] = runStoryOf(records).feed.narration?.remarks ?? [];
+  const story = runStoryOf(records, { fromMs: second?.atMs, changedAtEvent: third?.event });
+  expect(story.captions.map(({ number }) => number)).toEqual([2, 3]);
+  expect(openingRowOf(story)).toBe(story.captions[0]?.row);
+});

@@ -69,6 +69,8 @@ export class DiagramRows {
     private readonly rowsMax: number,
     /** Whether acknowledgements and heartbeats are drawn, too. */
     private readonly showsRoutine: boolean,
+    /** Events that keep a row of their own, above all later events. */
+    private readonly pinnedEvents: ReadonlySet<number> = new Set(),
   ) {}
 
   /**
@@ -180,10 +182,11 @@ export class DiagramRows {
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
     const text = textWithoutDebugLines(row);
-    if (node === undefined || text === '' || !this.#isQuiet(row)) return null;
+    if (node === undefined || text === '' || !this.#isQuiet(row) || this.pinnedEvents.has(row.event)) return null;
     for (let index = this.rows.length - 1; index >= Math.max(0, this.rows.length - searchedRowsMax); index--) {
       const earlier = this.rows[index];
       if (earlier === undefined || row.atMs - earlier.atMs > mergeWindowMs || earlier.nodes.length === 0) return null;
+      if (this.pinnedEvents.has(earlier.event)) return null;
       if (earlier.nodes.includes(node) || earlier.messages.some((message) => hasArrivedAt(message, node, row.atMs))) {
         return null;
       }
