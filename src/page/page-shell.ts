@@ -54,7 +54,12 @@ export const showAddress = createAddressBar((address) => history.replaceState(nu
 /** Puts a bar above the description of the moment. On a phone that is out of sight, so the bar goes to the top. */
 export function addBar(bar: HTMLElement): void {
   const moment = elementById('moment');
-  (moment.offsetTop > elementById('events').offsetTop ? moment.parentElement : moment)?.prepend(bar);
+  const place = (): void => {
+    bar.remove(); // Its old place would distort the layout.
+    (moment.offsetTop > elementById('events').offsetTop ? moment.parentElement : moment)?.prepend(bar);
+  };
+  place();
+  addEventListener('resize', place);
 }
 
 /** Scrolls to an element, which may lie below the window. */

@@ -305,6 +305,10 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await shown('caption')).toContain(shared);
     for (const key of 'Vn') await browser.press(key);
     expect(await shown('caption')).toContain('3/3');
+    await browser.setWindow({ ...wide, width: 375 });
+    await browser.until("document.querySelector('main > #captions')");
+    await browser.setWindow(wide);
+    await browser.until("document.querySelector('#moment > #captions')");
     expect(browser.problems).toEqual([]);
   });
 
