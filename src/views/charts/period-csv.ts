@@ -44,12 +44,20 @@ function limitsOfCounts(periods: readonly Period[], preset: Preset, series: Seri
   return limits;
 }
 
-/** The periods that begin or end between two reports of counts. */
+/**
+ * The periods that begin or end between two reports of counts, or when a client resumes. That client gets its answers
+ * in the very millisecond, so their long waits may count on either side.
+ */
 export function inexactPeriods(periods: readonly Period[], { requests }: Series): readonly Period[] {
+  const resumesClient = ({ changes }: Period): boolean =>
+    changes.some((each) => each.type === 'up' && each.how === 'resumed' && requests.countsOf(each.node).asked > 0);
   return periods.filter(({ kind, lacksAnswers, leftOut }, index) => {
     const touchesFirstAnswer = kind === 'start' ? periods.length > 1 : periods[index - 1]?.kind === 'start';
     const awaitsReport = index === periods.length - 1 && requests.waiting > 0;
-    return touchesFirstAnswer || awaitsReport || lacksAnswers || leftOut.lost + leftOut.arrived > 0;
+    const touchesResumption = periods.slice(index, index + 2).some(resumesClient);
+    return (
+      touchesFirstAnswer || touchesResumption || awaitsReport || lacksAnswers || leftOut.lost + leftOut.arrived > 0
+    );
   });
 }
 

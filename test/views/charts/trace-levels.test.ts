@@ -95,6 +95,17 @@ test('two loads that share a row have no size, and get a warning', slow, async (
   expect(warnings).toEqual([expect.stringMatching(/^several loads share the row from 0.5 s/)]);
 });
 
+test('the long waits of a resumed client may count on either side, so both rows are flagged', slow, async () => {
+  const plan: Plan = [
+    [500, 'load 2'],
+    [2_000, 'pause c4'],
+    [3_500, 'heal all'],
+    [4_000, 'load off'],
+  ];
+  const { warnings } = await tableOf(plan, { trace: 'decisions', clients: '[{}, {}]' });
+  expect(warnings).toEqual([expect.stringContaining('blurs the rows from 0, 0.75, 2 and 3.5 s')]);
+});
+
 test('a cut that grows has not ended', async () => {
   const { warnings } = await tableOf([
     [100, 'cut r0 -> r1'],
