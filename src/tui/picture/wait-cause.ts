@@ -47,7 +47,8 @@ export function waitCause(
   settings: FaultSettings | null = moment.cluster.faultSettings,
 ): WaitCause {
   const { cluster } = moment;
-  const { stage, needs, isFailure = false, remark = '' } = protocolViews[cluster.protocol].awaited(request, moment);
+  const awaited = protocolViews[cluster.protocol].awaited(request, moment);
+  const { stage, needs, isFailure = false, remark = '', mayNeedOthers = false } = awaited;
   const nodes = [...cluster.nodes.values()];
   const networkFaults = settings === null ? [] : listNetworkFaults(settings);
   const isHealthy = (node: NodeView, need: Need): boolean =>
@@ -64,7 +65,7 @@ export function waitCause(
   const gist = joined([stage, faults], isFailure ? ': ' : '; ');
   const shorter = isFailure ? [gist] : [gist, faults];
   return {
-    texts: [joined([gist, remark]) || unhinderedText(moment), ...shorter.filter(Boolean)],
+    texts: [joined([gist, remark]) || unhinderedText(moment, mayNeedOthers), ...shorter.filter(Boolean)],
     isTrouble: isFailure || faults !== '',
   };
 }
@@ -77,7 +78,7 @@ export function isOnlyLossInTheWay(moment: Moment): boolean {
 }
 
 /** The first row may show a fault that the request can do without. This must not seem to deny it. */
-function unhinderedText(moment: Moment): string {
+function unhinderedText(moment: Moment, mayNeedOthers: boolean): string {
   const { nodes, faultSettings } = moment.cluster;
   const all = [...nodes.values()];
   const spared = joined(
@@ -86,7 +87,7 @@ function unhinderedText(moment: Moment): string {
       moment,
     ),
   );
-  if (spared !== '') return `no answer yet; ${spared}, but the others suffice`;
+  if (spared !== '') return `no answer yet; ${spared}${mayNeedOthers ? '' : ', but the others suffice'}`;
   const isWhole = !hasFaults(faultSettings) && nodeTexts(all, moment).length === 0;
   return isWhole ? 'no answer yet; no fault is in its way' : 'no answer yet';
 }

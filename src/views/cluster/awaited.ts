@@ -14,6 +14,8 @@ export type Awaited = {
   /** Set if the stage is itself a failure, such as "no leader", of which the faults are the reasons. */
   readonly isFailure?: boolean;
   readonly needs: readonly Need[];
+  /** Set if `needs` may be incomplete, as for a change of members, which also needs a quorum of the new ones. */
+  readonly mayNeedOthers?: boolean;
   /** What the nodes do meanwhile. It follows the faults. */
   readonly remark?: string;
 };

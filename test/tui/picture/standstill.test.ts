@@ -59,6 +59,23 @@ describe('a log that has lost two of three replicas', () => {
   });
 });
 
+test.each([
+  [
+    'trace=decisions',
+    'partition leader c3 c4 | others; propose put B 1',
+    /^BLOCKED 1 request .*the partition separates c3/,
+  ],
+  ['trace=decisions', 'cut clients; propose put B 1', /^BLOCKED 1 request .*cut links separate c3/],
+  ['trace=decisions nodes.joiners=1', 'kill r2 r3; members add r3', /^WAITING 1 request .*r2 and r3 are down ·/],
+  ['f=2 quorums=4+2', 'kill r3 r4; propose put B 1', /^DECIDED put B 1(?!.*quorum)/],
+  ['f=2 quorums=4+2', 'partition r3 r4 | others; propose put B 1', /^DECIDED put B 1(?!.*quorum)/],
+  ['f=2 quorums=4+2', 'kill leader r4', /^NO QUORUM/],
+])('with %s, after "%s", the row is %s', { tags: 'slow' }, async (settings, plan, wanted) => {
+  const faults = JSON.stringify(plan.split('; ').map((command) => ({ at: '1s', do: command })));
+  const overrides = [...settings.split(' '), `faults=${faults}`];
+  expect(await rowAtEnd('replicas', { untilMs: 70_000, overrides }, 150)).toMatch(wanted);
+});
+
 test('a broadcast names a blocked value as it was typed', async () => {
   const { configuration } = await presetNamed('multicast');
   const kills = configuration.acceptors.slice(1).map((node) => [90_000, kill(node)] as const);

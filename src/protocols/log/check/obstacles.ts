@@ -3,6 +3,7 @@ import { maxOf } from '../../../collections/long-lists.js';
 import type { FaultSettings } from '../../../faults/settings.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
 import { isMembersOperation } from '../core/membership/membership.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
@@ -142,7 +143,7 @@ export class LogObstacles {
    */
   #missingMembers(view: ClusterView): Obstacle | null {
     const next = this.#nextOf(view);
-    for (const { from, members, quorums } of configurationsInUse(this.slots.configurations, next)) {
+    for (const { from, members, quorums } of this.#configurationsInDoubt(view, next)) {
       const unavailable = unavailableAmong(members.map((member) => statusOf(view, member)));
       const total = members.length;
       const able = total - unavailable.length;
@@ -154,13 +155,25 @@ export class LogObstacles {
     return null;
   }
 
+  /**
+   * The configurations in use, except one in which the leader can go on. It has its promises, so it needs only a quorum
+   * of votes, which may be smaller. It needs new promises before the first slot of a new configuration.
+   */
+  #configurationsInDoubt(view: ClusterView, next: number): readonly MemberConfiguration[] {
+    const { configurations } = this.slots;
+    return configurationsInUse(configurations, next).filter((configuration) => {
+      const hasBegun = configuration === configurations[0] || configuration.from < next;
+      return !(hasBegun && leaderGetsVotes(view, configuration));
+    });
+  }
+
   /** Explains how a partition or broken links separate the members from each other, or clients from the leader. */
   #separation(view: ClusterView, clients: readonly NodeId[]): Obstacle | null {
     const { faultSettings, nodes } = view;
     if (faultSettings === null || faultSettings.rules.length + faultSettings.groups.length === 0) return null;
     const next = this.#nextOf(view);
     const label = (node: NodeId): string => labelInView(view, node);
-    for (const { from, members, quorums } of configurationsInUse(this.slots.configurations, next)) {
+    for (const { from, members, quorums } of this.#configurationsInDoubt(view, next)) {
       const able = members.filter(({ node, disk }) => unavailableReason(nodes.get(node), disk) === null);
       const needed = Math.max(quorums.phase1, quorums.phase2);
       const reached = able.map(({ node }) => membersReachedBy(faultSettings, node, able));
@@ -195,6 +208,13 @@ export class LogObstacles {
         canReachEachOther(settings, node, leader),
     );
   }
+}
+
+function leaderGetsVotes(view: ClusterView, { members, quorums }: MemberConfiguration): boolean {
+  const { leader, faultSettings } = view;
+  const able = members.filter((member) => statusOf(view, member).why === null);
+  if (leader === null || !able.some(({ node }) => node === leader)) return false;
+  return (faultSettings === null ? able : membersReachedBy(faultSettings, leader, able)).length >= quorums.phase2;
 }
 
 /** Finds the running nodes in `awaited` that the network separates from `from`, which only knows their silence. */

@@ -1,6 +1,6 @@
 /** How runs of a replicated log are shown. */
 import { logProspects } from './prospects.js';
-import { slotAwaited } from '../../slots/view/awaited.js';
+import { logAwaited } from './awaited.js';
 import { slotNews } from '../../slots/view/news.js';
 import { quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
 import type { ProtocolView } from '../../../views/protocol-view.js';
@@ -29,7 +29,7 @@ export const replicatedLogView: ProtocolView = {
   nodeTable: logNodeTable,
   outcome: logOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
-  awaited: slotAwaited,
+  awaited: logAwaited,
   clientRequests: {
     read: (text, layout) => readOperation(text, logSettingsOf(layout)),
     findProblem: problemOfOperation,

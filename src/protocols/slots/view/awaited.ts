@@ -37,7 +37,10 @@ export function slotAwaited(request: ClientRequest | null, run: DecidingRun): Aw
   const proposal = run.slots.slotAt(openSlot)?.proposals.at(-1);
   if (proposal !== undefined && (typed === null || slot !== null)) {
     const votes = awaitedVotes(proposal, leader, run);
-    return slot === openSlot ? votes : { ...votes, stage: `slot ${formatThousands(openSlot)}: ${votes.stage}` };
+    if (slot === openSlot) return votes;
+    // A request without a known slot may have yet to reach the leader.
+    const needs = slot === null ? [...votes.needs, asking] : votes.needs;
+    return { stage: `slot ${formatThousands(openSlot)}: ${votes.stage}`, needs };
   }
   // A read needs a quorum too: it confirms that the leader still leads.
   const needs = [asking, { nodes: voters, count: phase2, peers: [leader] }, ...learning];
