@@ -185,6 +185,9 @@ function unproposedValueText({ learnedValues }: ClusterView): string | null {
 function allLearnedText(view: ClusterView): string {
   const labels = formatList(liveLearners(view).map(({ label }) => label));
   const { submittedCount = 0, orderedLineCount = 0, hasLearnedLines = true } = view.learnedValues ?? {};
+  const toldCount = view.learnedValues?.acknowledgedCount ?? 0;
+  if (!hasLearnedLines && toldCount < submittedCount)
+    return `clients were told that ${toldCount} of ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   if (!hasLearnedLines)
     return `clients were told that all ${formatQuantity(submittedCount, 'submitted value')} are decided`;
   const learned = `${formatQuantity(submittedCount, 'submitted value')}, in the same order`;

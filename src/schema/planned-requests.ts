@@ -65,6 +65,17 @@ export function withLoadEnded(preset: Preset): Preset {
   return { ...preset, events: [...preset.events, ...ends] };
 }
 
+/** How many entries come before those that `withLoadEnded` adds. A written one that does the same counts as added. */
+export function writtenEventCountOf(preset: Preset): number {
+  const { events } = preset;
+  const first = events.findLastIndex(({ action }) => !(isWorkRequest(action) && endsLoad(action))) + 1;
+  for (let count = first; count < events.length; count++) {
+    const ended = withLoadEnded({ ...preset, events: events.slice(0, count) });
+    if (ended.events.length === events.length && planEndMsOf(ended) === planEndMsOf(preset)) return count;
+  }
+  return events.length;
+}
+
 export const hasEndlessLoad = ({ workload }: { readonly workload?: Workload | null }): boolean =>
   workload?.type === 'load' && workload.operations === null;
 

@@ -55,6 +55,18 @@ test('a client that restarts without its load gets a warning', async () => {
   expect(idleFaultWarnings(idle.list())).toEqual([expect.stringContaining('c3 restarts without its load')]);
 });
 
+test('skipped faults and dropped proposals are named as in a simulation', async () => {
+  const plan = ['kill replicas', 'propose put B 1', 'restart c3', 'pause r2', 'heal all'];
+  const user = await open(running, at('0s', ...plan));
+  await user.until((record) => record.kind === 'note' && record.isPlanOver === true);
+  const idle = new IdleFaults();
+  for (const record of user.records) idle.fold(record);
+  expect(idleFaultWarnings(idle.list())).toEqual([
+    expect.stringContaining('"propose put B 1" at 0 s got no answer'),
+    '"pause r2" at 0 s was skipped: r2 is not running',
+  ]);
+});
+
 test('"load off" reaches a paused client', async () => {
   const user = await open(running, at('0s', 'load 1', 'pause c3', 'load off', 'resume c3'));
   expect((await user.outcome()).state).toBe('held');

@@ -32,8 +32,8 @@ test.each([
   [['loss 0.0001%'], [['"loss 0.0001%" at 0.1 s', 'spared']]],
   [['hold accept', 'heal'], [['"hold accept" at 0.1 s', 'no match']]],
   [['partition a1 | c5'], [['"partition a1 | c5" at 0.1 s', 'no match']]],
-  [['kill a1', 'kill a1'], [['"kill a1" at 0.2 s', 'no effect']]],
-  [['resume a1', 'pause a1', 'resume a1'], [['"resume a1" at 0.1 s', 'no effect']]],
+  [['kill a1', 'kill a1'], [['"kill a1" at 0.2 s', 'skipped']]],
+  [['resume a1', 'pause a1', 'resume a1'], [['"resume a1" at 0.1 s', 'skipped']]],
   [['crash a1 torn accept 9'], [['"crash a1 torn accept 9" at 0.1 s', 'not triggered']]],
   [['cut p0 -> a1', 'duplicate 100%', 'delay 5ms of accept', 'reorder 50%'], []],
   [['hold accept p0 -> a1', 'partition p0 | a2', 'lie a3', 'spare a1'], []],
@@ -46,6 +46,16 @@ test.each([
   expect(idleIn({ faults: timed(...commands) }).map(({ fault, cause }) => [fault, cause])).toEqual(idle);
 });
 
+test.each([
+  [['kill a1', 'pause a1 a2', 'heal all'], '"pause a1" at 0.2 s was skipped: a1 is not running'],
+  [['pause a1', 'pause a1', 'kill a1'], '"pause a1" at 0.2 s was skipped: a1 is paused already'],
+  [['kill a1', 'kill a1', 'heal all', 'restart a1'], '"kill a1" at 0.2 s was skipped: a1 is not running'],
+  [['kill a1', 'crash a1 torn accept'], '"crash a1 torn accept" at 0.2 s was skipped: a1 is not running'],
+  [['kill all', 'stop a1'], '"stop a1" at 0.2 s was skipped: a1 is not running'],
+])('after %j, the skipped fault is named with its reason', (commands, warning) => {
+  expect(idleFaultWarnings(idleIn({ faults: timed(...commands) }))).toEqual([warning]);
+});
+
 test('a pause that real processes have neither refused nor begun has waited for a step', () => {
   const records: TraceRecord[] = [];
   const preset = presetWith({ faults: timed('pause a1') });
@@ -53,12 +63,12 @@ test('a pause that real processes have neither refused nor begun has waited for 
   const idle = new IdleFaults();
   for (const record of records)
     if (record.kind !== 'process' || record.event.type !== 'paused')
-      idle.fold(record.kind === 'run' ? { ...record, clock: 'real' } : record);
+      idle.fold(record.kind === 'run' ? { ...record, program: 'real', url: 'ws://127.0.0.1' } : record);
   expect(idle.list()).toMatchObject([{ cause: 'in a step' }]);
   const plannedEvent = preset.events.findIndex(({ action }) => action.type === 'pause');
   const refusal = { plannedEvent, skipped: { command: 'pause a1', reason: 'a1 is down' } };
   idle.fold({ ...records[0], kind: 'note', level: 'warning', text: '', ...refusal } as TraceRecord);
-  expect(idle.list()).toMatchObject([{ cause: 'no effect' }]);
+  expect(idle.list()).toMatchObject([{ cause: 'skipped', hint: 'a1 is down' }]);
 });
 
 test('faults from the start and after the end are told in one sentence for each cause', () => {

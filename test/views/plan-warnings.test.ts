@@ -37,8 +37,18 @@ describe.each(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
     ]);
   });
 
+  test('a proposal that goes down with its client is named', () => {
+    expect(run('1s propose put B 茶; 1s restart all; 1100ms propose put B 茶', { trace }).warnings).toEqual([
+      `"propose put B 茶" at 1 s ${trace === 'steps' ? 'got' : 'may have got'} no answer before the client went down. ` +
+        'Let the client finish first, or repeat the request',
+    ]);
+  });
+
   test.each([
     '1s load 1',
+    '50ms load off; 300ms restart c3',
+    '1s restart c3; 1010ms kill c3',
+    '1s propose put B 1; 1500ms restart all',
     '50ms load 1 c4',
     '50ms kill c3; 60ms heal all',
     '50ms kill c3; 60ms restart c3',
@@ -50,6 +60,11 @@ describe.each(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
   });
 });
 
+test('a "load off" that nobody wrote is not quoted', () => {
+  expect(run('10ms load 1; 20ms restart c3').warnings[0]).toMatch(/^the load's end after the last entry drops /);
+  expect(run('1s load 1; 1010ms kill clients').idleFaults).toEqual([]);
+});
+
 test('a load keeps a replica from joining', () => {
   expect(run('50ms load 1', {}, 'join').warnings.at(-1)).toContain(`c6's only command: "members add 3"`);
 });
@@ -58,12 +73,12 @@ test.each([
   ['load off', { load: { operations: 40, outstanding: 2 } }],
   ['load off', { lanes: [['put A 1'], ['get B']], times: 20 }],
   ['kill c3', { lanes: [['put A 1'], ['get B']], times: 20 }],
-])('"%s" drops all that %j never sends', (command, client) => {
+])('"%s" drops all that %j never finishes', (command, client) => {
   const { records, warnings } = run(`150ms ${command}`, { clients: [client] });
-  const sent = records
+  const answers = records
     .flatMap((each) => (each.kind === 'step' ? each.effects : []))
-    .filter(({ type }) => type === 'invoke');
-  expect(warnings).toEqual([expect.stringContaining(`"${command}" drops ${40 - sent.length} of c3's 40 commands`)]);
+    .filter(({ type }) => type === 'respond');
+  expect(warnings).toEqual([expect.stringContaining(`"${command}" drops ${40 - answers.length} of c3's 40 commands`)]);
 });
 
 test('without steps, a killed client may have sent more than it has reported', () => {
@@ -95,6 +110,8 @@ test.each([
   '1s kill leader; 3s kill leader; 4s heal all',
   '1s kill leader; 3s restart leader r0',
   '1s kill c4; 2s restart leader',
+  '1s kill r2; 2s restart leader',
+  '1s cut r2; 2s mend leader',
   '1s slow-disk replicas 1ms; 2s slow-disk leader 0',
   '1s loss 1% r1; 2s loss 2% leader',
 ])('"%s" misses nothing', (plan) => {

@@ -77,10 +77,10 @@ export function runPreset({
 }: SeedRunOptions): SeedResult {
   const preset = withLoadEnded(written);
   const expectation = createExpectation();
-  const idle = new IdleFaults();
   let slots = 0;
   // This run has no dashboard, so we use `headlessPace` instead of `preset.pace`.
   const paceName = preset.headlessPace ?? 'full';
+  const idle = new IdleFaults({ pace: paceName });
   const take = (record: TraceRecord): void => {
     expectation.fold(record);
     idle.fold(record);
@@ -112,7 +112,7 @@ export function runPreset({
   return {
     ...trial,
     ...(checks.length === 0 ? {} : { checks }),
-    ...(trial.verdict.state === 'violated' ? {} : { idleFaults: idle.list() }),
+    ...(trial.verdict.state === 'violated' ? {} : { idleFaults: idle.list(world.nowMs()) }),
   };
 }
 

@@ -1,39 +1,47 @@
-/** Finds the work that a log's client was given, and will not do. A client has one workload, and keeps it in memory. */
+/** Finds the work that a client was given, and will not do. A client has one workload, and keeps it in memory. */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Workload } from '../../paxos/settings/workload.js';
+import { writtenEventCountOf } from '../../schema/planned-requests.js';
 import { type ClientPlan, plannedRequestCount, type Preset, type TimedAction } from '../../schema/preset.js';
 import type { ActivityCountsRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { forkInto } from '../trace/fork.js';
+import type { ClientEnds } from './client-ends.js';
+import { type LeftCommands, OwnCommands } from './own-commands.js';
 
-/** Commands that the preset gives the client, and that it has not sent. */
-export type DroppedCommands = {
+/** A load, its end, or the planned end of the client. At 'plan-end', a run ends the load that its plan has left on. */
+export type DropCause = TimedAction | 'plan-end';
+
+/** Commands that the preset gives the client, and that it will not finish. */
+export type DroppedCommands = LeftCommands & {
   readonly kind: 'dropped-commands';
   readonly client: NodeId;
-  /** A load, its end, or the planned end of the client. */
-  readonly cause: TimedAction;
+  readonly causes: readonly DropCause[];
   readonly plannedCount: number;
-  readonly count: number;
   /** If false, `count` is an upper bound. */
   readonly isExact: boolean;
-  /** Empty if they are generated, or if the trace does not tell which they are. */
-  readonly commands: readonly string[];
 };
 
 export type ForgottenLoad = { readonly kind: 'forgotten-load'; readonly client: NodeId; readonly load: Workload };
 
 /** Follows one client. */
 export class DroppedWork {
+  /** A restart takes this back, since the client then sends all commands again. */
+  dropped: DroppedCommands | null = null;
   /** What has replaced the preset's workload in this process. Null is "load off", and undefined is nothing. */
   private load: Workload | null | undefined;
-  private sentCount = 0;
-  private sentCountByLane: number[] = [];
+  private readonly commands: OwnCommands;
   private nextEntry = 0;
-  private isShutDown = false;
+  private isLoadEndAdded = false;
+  /** How the process is being ended, unless the run is over. */
+  private ending: 'kill' | 'stop' | null = null;
 
   constructor(
     private readonly plan: ClientPlan,
     private readonly preset: Preset,
-  ) {}
+    private readonly ends: ClientEnds,
+  ) {
+    this.commands = new OwnCommands(plan, this.#hasSteps());
+  }
 
   /** Takes the records of the supervisor and of this client. */
   fold(record: TraceRecord): DroppedCommands | ForgottenLoad | null {
@@ -53,53 +61,33 @@ export class DroppedWork {
   }
 
   fork(): DroppedWork {
-    return forkInto(new DroppedWork(this.plan, this.preset), this);
+    return forkInto(new DroppedWork(this.plan, this.preset, this.ends), this);
   }
 
-  #foldStep({ input, effects }: StepRecord): DroppedCommands | null {
-    if (input.type === 'load') return this.#replaceWorkload(input.workload, true);
-    if (this.load !== undefined || input.type === 'propose') return null;
-    if (this.plan.workload?.type === 'load') this.sentCount += effects.filter(({ type }) => type === 'invoke').length;
-    else if (input.type === 'timer' && input.timer.type === 'lane-due') {
-      this.sentCount++;
-      this.sentCountByLane[input.timer.lane] = (this.sentCountByLane[input.timer.lane] ?? 0) + 1;
-    }
-    return null;
+  #foldStep(step: StepRecord): DroppedCommands | null {
+    this.commands.foldStep(step);
+    return step.input.type === 'load' ? this.#replaceWorkload(step.input.workload, true) : null;
   }
 
-  /**
-   * The first counts with a load include the operations with which it began. These are as many as it keeps pending,
-   * less those that an earlier load still had pending.
-   */
-  #foldCounts({ workload, invoked, answered, typed = 0 }: ActivityCountsRecord): DroppedCommands | null {
-    const begunMax = workload?.type === 'load' ? workload.outstanding : 0;
-    this.sentCount = Math.max(answered, invoked - begunMax, typed) - typed;
-    this.sentCountByLane = [this.sentCount];
+  #foldCounts(counts: ActivityCountsRecord): DroppedCommands | null {
+    const { workload, incarnation } = counts;
+    this.commands.foldCounts(counts);
     if (workload === undefined) return null;
-    return this.#replaceWorkload(workload, workload === null || this.plan.workload?.type === 'lanes');
+    // An earlier process may have had more answers than it has reported.
+    const isExact = incarnation === 1 && (workload === null || this.plan.workload?.type === 'lanes');
+    return this.#replaceWorkload(workload, isExact);
   }
 
   #foldProcess({ event, subjectIncarnation }: ProcessRecord): DroppedCommands | ForgottenLoad | null {
     if (event.type === 'spawned') return this.#restart();
-    if (event.type === 'ending') this.isShutDown = event.isShutdown === true;
-    if (event.type !== 'exited' || this.isShutDown || this.load !== undefined) return null;
-    const end = this.#finalEndOf(subjectIncarnation);
-    return end === null ? null : this.#droppedBy(end, this.#hasSteps());
-  }
-
-  /** Returns the planned action that ends this process, unless a restart follows, which sends all commands again. */
-  #finalEndOf(incarnation: number): TimedAction | null {
-    let end: TimedAction | null = null;
-    let starts = 1;
-    for (const { action } of this.preset.events) {
-      const type = 'node' in action && action.node !== this.plan.node ? null : action.type;
-      if (type === 'kill' || type === 'stop') end ??= action;
-      else if (type === 'restart' || (type === 'heal-all' && end !== null)) {
-        end = null;
-        starts++;
-      }
-    }
-    return starts === incarnation ? end : null;
+    if (event.type === 'ending') this.ending = event.isShutdown === true ? null : event.how;
+    if (event.type !== 'exited') return null;
+    this.commands.endProcess();
+    const end = this.ends.actions.findLast((action) =>
+      action.type === 'plan-crash' ? action.crash?.point === event.crashPoint : action.type === this.ending,
+    );
+    const dropped = end === undefined ? null : this.#dropBy(end, this.#hasSteps());
+    return subjectIncarnation < this.ends.lastIncarnation ? null : dropped;
   }
 
   #hasSteps(): boolean {
@@ -109,37 +97,41 @@ export class DroppedWork {
   #replaceWorkload(load: Workload | null, isExact: boolean): DroppedCommands | null {
     const wasReplaced = this.load !== undefined;
     this.load = load;
-    return wasReplaced ? null : this.#droppedBy({ type: 'load', client: null, workload: load }, isExact);
+    if (wasReplaced) return null;
+    const isPlanEnd = load === null && this.isLoadEndAdded;
+    return this.#dropBy(isPlanEnd ? 'plan-end' : { type: 'load', client: null, workload: load }, isExact);
   }
 
-  #droppedBy(cause: TimedAction, isExact: boolean): DroppedCommands | null {
-    const plannedCount = plannedRequestCount(this.plan);
-    const count = plannedCount - this.sentCount;
-    if (count <= 0) return null;
-    const commands = isExact ? this.#unsentCommands() : [];
-    return { kind: 'dropped-commands', client: this.plan.node, cause, plannedCount, count, isExact, commands };
-  }
-
-  #unsentCommands(): readonly string[] {
-    const { workload } = this.plan;
-    if (workload?.type !== 'lanes') return [];
-    // Counts do not tell the lanes apart.
-    if (workload.lanes.length > 1 && !this.#hasSteps()) return [];
-    return workload.lanes.flatMap((commands, lane) => commands.slice(this.sentCountByLane[lane] ?? 0));
+  /** Returns null if the cause drops nothing new. */
+  #dropBy(cause: DropCause, isExact: boolean): DroppedCommands | null {
+    const { count, commands } = this.commands.left();
+    if (count <= (this.dropped?.count ?? 0)) return null;
+    this.dropped = {
+      kind: 'dropped-commands',
+      client: this.plan.node,
+      causes: [...(this.dropped?.causes ?? []), cause],
+      plannedCount: plannedRequestCount(this.plan),
+      count,
+      isExact,
+      commands: isExact ? commands : [],
+    };
+    return this.dropped;
   }
 
   /** A "load off" does not reach a dead client, but its load is then no longer wanted. */
   #foldEntry(index: number): void {
     this.nextEntry = Math.max(this.nextEntry, index + 1);
     const action = this.preset.events[index]?.action;
-    if (this.load !== undefined && action !== undefined && this.#loadSetBy(action) === null) this.load = null;
+    if (action === undefined || this.#loadSetBy(action) !== null) return;
+    if (this.load !== undefined) this.load = null;
+    this.isLoadEndAdded = index >= writtenEventCountOf(this.preset);
   }
 
   #restart(): ForgottenLoad | null {
     const { load = null } = this;
     this.load = undefined;
-    this.sentCount = 0;
-    this.sentCountByLane = [];
+    this.dropped = null;
+    this.ending = null;
     return load === null || this.#isLoadRenewed() ? null : { kind: 'forgotten-load', client: this.plan.node, load };
   }
 

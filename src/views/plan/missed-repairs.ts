@@ -1,6 +1,6 @@
 /**
  * Finds the planned repairs of "leader" that miss their fault, since a leader with a fault is soon replaced. An entry
- * misses if it would end more faults with another node in the leader's place.
+ * misses if it would end more faults with an earlier leader in the leader's place.
  */
 import { minOf } from '../../collections/long-lists.js';
 import { type NetworkFaults, singleEffectRules } from '../../faults/grammar/fault.js';
@@ -14,6 +14,7 @@ import type { Preset, TimedAction } from '../../schema/preset.js';
 import type { NoteRecord, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { forkInto } from '../trace/fork.js';
 import { type FaultsByNode, foldNodeFaults } from '../trace/node-faults-by-node.js';
+import { hasEffect } from '../trace/step.js';
 
 export type MissedRepair = {
   readonly kind: 'missed-repair';
@@ -26,6 +27,7 @@ export type MissedRepair = {
 
 export class MissedRepairs {
   private readonly deadOrPaused = new Set<NodeId>();
+  private readonly leaders = new Set<NodeId>();
   private readonly nodeFaults: FaultsByNode = new Map();
   private network: NetworkFaults;
 
@@ -38,6 +40,9 @@ export class MissedRepairs {
   fold(record: TraceRecord): MissedRepair | null {
     if (record.kind === 'faults') this.network = record.settings;
     else if (record.kind === 'process') this.#foldProcess(record);
+    else if (record.kind === 'step' && hasEffect(record, 'adopted')) this.leaders.add(record.node);
+    else if (record.kind === 'facts' && record.facts.some(({ type }) => type === 'adopted'))
+      this.leaders.add(record.node);
     return record.kind === 'note' ? this.#missOf(record) : null;
   }
 
@@ -63,7 +68,7 @@ export class MissedRepairs {
     };
     const nodes = possibleLeadersIn(this.preset.configuration);
     const endedCount = leader === undefined ? minOf(nodes.map(endedCountWith), Infinity) : endedCountWith(leader);
-    const missed = nodes.filter((node) => endedCountWith(node) > endedCount);
+    const missed = nodes.filter((node) => this.leaders.has(node) && endedCountWith(node) > endedCount);
     if (missed.length === 0) return null;
     return { kind: 'missed-repair', command: action.command, atMs, leader: leader ?? null, missed };
   }

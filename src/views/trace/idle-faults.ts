@@ -11,15 +11,17 @@ import {
 import { faultsAfter, faultsOnlyIn, isNetworkChange } from '../../faults/grammar/network-change.js';
 import { isActiveFault } from '../../faults/grammar/node-fault-kinds.js';
 import { outlastingFaultText } from '../../faults/grammar/outlasting-fault.js';
-import type { PaceName } from '../../faults/pace.js';
+import { type PaceName, paces } from '../../faults/pace.js';
 import { arePartitioned, ruleMatches } from '../../faults/rules.js';
 import type { FaultRule, FaultSettings, RuleMessageType } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
-import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
+import { isNodeFault } from '../../schema/node-faults.js';
 import type { PlannedAction, Preset, TimedEvent } from '../../schema/preset.js';
+import { isSimulatedRun } from '../../schema/run-origin.js';
 import type { DeliveryFaultRecord, NoteRecord, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { PlanWarnings } from '../plan/plan-warnings.js';
+import { UndoneActions } from '../plan/undone-actions.js';
 import { ruleMessageTypeOf } from '../words/json-words.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { didYouMean } from '../words/nearest.js';
@@ -27,7 +29,7 @@ import { formatList } from '../words/words.js';
 import { createPresetClock } from './preset-clock.js';
 import { RunningTime } from './running-time.js';
 import { parseWithLeader, timedCommandOf } from '../../faults/grammar/timed-command.js';
-import { isPlainFault } from '../../schema/planned-requests.js';
+import { isPlainFault, writtenEventCountOf } from '../../schema/planned-requests.js';
 
 type FaultPlan = Pick<Preset, 'rules' | 'groups' | 'crashes' | 'events'>;
 
@@ -38,7 +40,6 @@ export type IdleFault = {
     | 'not due'
     | 'no match'
     | 'spared'
-    | 'no effect'
     | 'in a step'
     | 'not triggered'
     | 'empty'
@@ -78,18 +79,14 @@ const sentTypesMax = 100;
 export class IdleFaults {
   /** The faults that have not acted so far, in the order of their times. */
   #watches: Watch[] = [];
-  /** The actions on processes and disks that the trace has not shown so far. */
-  #undoneParts: { readonly action: PlannedAction; readonly watch: Watch }[] = [];
+  #undone: UndoneActions | null = null;
   /** What each event with the word "leader" has turned out to mean. */
   readonly #meanings = new Map<TimedEvent, readonly TimedEvent[]>();
   /** The requests and open actions of which the log has not told so far, by their index in the preset. */
   readonly #untoldEvents = new Map<number, IdleFault>();
   readonly #skipped: IdleFault[] = [];
-  /** The planned times of the pauses that real processes have not refused. Such a pause waits for the end of a step. */
-  readonly #awaitedPausesMs = new Set<number | null>();
   #planWarnings: PlanWarnings | null = null;
-  /** The first warning of each topic. */
-  readonly #warned = new Map<string, IdleFault>();
+  #writtenCount = 0;
   #plannedRules: readonly FaultRule[] = [];
   #plannedGroups: readonly FaultSettings['groups'][] = [];
   #settings: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
@@ -98,22 +95,19 @@ export class IdleFaults {
   #lastAtMs = 0;
   readonly #clockRecords: TraceRecord[] = [];
   readonly #sentTypes = new Set<RuleMessageType>();
-  /** For each node, the planned time of its latest process event. What was planned before that has been passed. */
-  readonly #reachedMs = new Map<NodeId, number>();
+  /** The planned time of the latest entry of which the log has told. */
+  #toldMs: number | null = null;
 
   constructor(private readonly options: IdleFaultsOptions = {}) {}
 
   fold(record: TraceRecord): void {
     if (record.atMs > this.#lastAtMs) this.#lastAtMs = record.atMs;
-    const warning = this.#planWarnings?.fold(record) ?? null;
-    if (warning !== null && !this.#warned.has(warning.topic))
-      this.#warned.set(warning.topic, { fault: warning.topic, cause: 'plan', hint: warning.text });
+    if (record.kind === 'run') this.#planWarnings = new PlanWarnings(record.preset);
+    this.#planWarnings?.fold(record);
     switch (record.kind) {
       case 'run':
+        this.#undone = new UndoneActions(record.preset.configuration, isSimulatedRun(record));
         this.#watchPlan(record.preset);
-        if (record.clock === undefined) break;
-        for (const { atMs, action } of record.preset.events)
-          if (action.type === 'pause') this.#awaitedPausesMs.add(atMs);
         break;
       case 'faults':
         this.#foldSettings(record.settings);
@@ -140,7 +134,8 @@ export class IdleFaults {
     }
   }
 
-  list(): readonly IdleFault[] {
+  /** `endedAtMs` is for a simulation that has gone on after its last record. */
+  list(endedAtMs = this.#lastAtMs): readonly IdleFault[] {
     const preset = this.#preset;
     if (preset === null) return [];
     const { rules, groups, events } = this.options.plan ?? preset;
@@ -148,29 +143,45 @@ export class IdleFaults {
       ...emptyRulesIn(rules, preset),
       ...missedEndsIn({ rules, groups, events: events.flatMap((event) => this.#meanings.get(event) ?? event) }, preset),
       ...this.#skipped,
-      ...this.#warned.values(),
+      ...(this.#planWarnings?.list() ?? []).map(
+        ({ topic, text }): IdleFault => ({ fault: topic, cause: 'plan', hint: text }),
+      ),
       ...this.#untoldEvents.values(),
     ];
-    if (this.#watches.length === 0) return known;
     const names = namedNodesIn(preset.configuration);
-    const pace = this.options.pace ?? preset.pace;
-    const clock = createPresetClock(this.#clockRecords, { ...preset, pace }, this.#runningTime);
-    const endMs = clock.toPresetMs(this.#lastAtMs);
+    const endMs = this.#planMsAt(endedAtMs, preset);
+    const skipped = this.#undone?.skippedUntil(endMs) ?? [];
+    // "resume all" is not meant for the nodes that run, so it is enough that it finds one that is paused.
+    const named = skipped
+      .filter(({ isNeedless, group }) => !isNeedless || this.#watches.some((watch) => watch === group))
+      .map(({ action, group, reason }): IdleFault => {
+        const fault = faultText({ actions: [action], atMs: group.atMs, rules: [] }, names);
+        return { fault, cause: 'skipped', hint: reason };
+      });
     // Without steps, a trace does not tell which messages were sent.
     const showsMessages = (preset.trace ?? 'steps') === 'steps';
     const idle = this.#watches.flatMap((watch): readonly IdleFault[] => {
-      const cause = causeOf(watch, endMs, this.#awaitedPausesMs);
+      const actions = watch.actions.filter((action) => !skipped.some((each) => each.action === action));
+      if (actions.length === 0) return [];
+      const cause = causeOf(watch, endMs, this.#undone?.isSimulated === true);
       if (!showsMessages && (cause === 'no match' || cause === 'spared')) return [];
-      return [{ fault: faultText(watch, names), cause, hint: cause === 'no match' ? this.#typeHint(watch) : '' }];
+      const fault = faultText({ ...watch, actions }, names);
+      return [{ fault, cause, hint: cause === 'no match' ? this.#typeHint(watch) : '' }];
     });
-    return [...known, ...idle];
+    return [...known, ...named, ...idle];
+  }
+
+  #planMsAt(atMs: number, preset: Preset): number {
+    const pace = this.options.pace ?? preset.pace;
+    if (this.#undone?.isSimulated === true) return atMs / paces[pace].timeScale;
+    return createPresetClock(this.#clockRecords, { ...preset, pace }, this.#runningTime).toPresetMs(atMs);
   }
 
   #watchPlan(preset: Preset): void {
     this.#preset = preset;
-    this.#planWarnings = new PlanWarnings(preset);
+    this.#writtenCount = writtenEventCountOf(preset);
     const { rules, groups, crashes, events } = this.options.plan ?? preset;
-    for (const [index, { atMs, action }] of preset.events.entries()) {
+    for (const [index, { atMs, action }] of preset.events.slice(0, this.#writtenCount).entries()) {
       if (isPlainFault(action)) continue;
       const fault = `"${timedCommandOf(action, preset.configuration).command}" at ${atMs / 1000} s`;
       this.#untoldEvents.set(index, { fault, cause: 'not due', hint: '' });
@@ -198,9 +209,12 @@ export class IdleFaults {
   #foldNote({ plannedEvent = -1, skipped, leader }: NoteRecord): void {
     this.#untoldEvents.delete(plannedEvent);
     const event = this.#preset?.events[plannedEvent];
-    if (event?.action.type === 'pause' && skipped !== undefined) this.#awaitedPausesMs.delete(event.atMs);
-    if (event === undefined || isPlainFault(event.action)) return;
+    if (event === undefined || plannedEvent >= this.#writtenCount) return;
+    const { action } = event;
+    this.#toldMs = Math.max(this.#toldMs ?? 0, event.atMs);
     if (skipped !== undefined) {
+      if (isNodeFault(action) && !isActiveFault(action)) return;
+      if (isPlainFault(action) && this.#undone?.refuse(action, skipped.reason) === true) return;
       const fault = `"${skipped.command}" at ${event.atMs / 1000} s`;
       const isLeaderNamedTwice = leader !== undefined && skipped.command.startsWith('partition');
       const advice = isLeaderNamedTwice ? '. To cut off whichever node leads, write "partition leader | others"' : '';
@@ -216,8 +230,10 @@ export class IdleFaults {
       event,
       actions.map((action) => ({ ...event, action })),
     );
-    // The leader runs, so any other fault acts at once.
-    const watched = actions.filter((action) => isNetworkChange(action) || action.type === 'plan-crash');
+    // Real processes tell of any other fault that does not act at once.
+    const watched = actions.filter(
+      (action) => this.#undone?.isSimulated === true || isNetworkChange(action) || action.type === 'plan-crash',
+    );
     if (watched.some(beginsFault)) this.#watch(watched, event.atMs);
   }
 
@@ -284,20 +300,16 @@ export class IdleFaults {
     if (event.type === 'ready' && record.subjectIncarnation === 1) this.#clockRecords.push(record);
     if (event.type === 'crash-planned' && this.options.watchesTyped === true)
       this.#watchTyped({ type: 'plan-crash', node, crash: event.crash });
-    const reachedMs = this.#reachedMs.get(node) ?? 0;
-    const fitting = this.#undoneParts.filter(({ action }) => isDoneBy(action, record));
-    const done = fitting.find(({ watch }) => (watch.atMs ?? 0) >= reachedMs) ?? fitting[0];
-    if (done === undefined) return;
-    // A restart kills too, so a kill says nothing certain about the time.
-    if (event.type !== 'ending') this.#reachedMs.set(node, Math.max(reachedMs, done.watch.atMs ?? 0));
-    this.#undoneParts = this.#undoneParts.filter((part) => part !== done);
-    this.#watches = this.#watches.filter((watch) => watch !== done.watch);
+    if (this.#undone === null || this.#preset === null) return;
+    const toldMs = this.#undone.isSimulated ? null : this.#toldMs;
+    const acted = this.#undone.fold(record, toldMs ?? this.#planMsAt(record.atMs, this.#preset));
+    this.#watches = this.#watches.filter((watch) => watch !== acted);
   }
 
   #watch(actions: readonly PlannedAction[], atMs: number | null): void {
     const watch = createWatch(actions, atMs);
     this.#watches.push(watch);
-    for (const action of actions) if (!isNetworkChange(action)) this.#undoneParts.push({ action, watch });
+    this.#undone?.add(watch);
   }
 
   #typeHint({ rules }: Watch): string {
@@ -364,41 +376,18 @@ function fateOf({ lossRatio, burst, duplicateRatio, isHeld }: FaultRule): Delive
 const hasActed = ({ rules: [rule], hasMatch, hasFate }: Watch): boolean =>
   hasMatch && (hasFate || rule === undefined || fateOf(rule) === null);
 
-function isDoneBy(action: PlannedAction, { subject, subjectIncarnation, event }: ProcessRecord): boolean {
-  if (!('node' in action) || action.node !== subject) return false;
-  if (isNodeFaultEvent(event)) {
-    const fault = faultOfEvent(event);
-    // A planned crash acts only when it strikes. Any other fault acts once it is set.
-    return fault.type !== 'plan-crash' && fault.type === action.type && isActiveFault(fault);
-  }
-  switch (event.type) {
-    case 'ending':
-      return action.type === event.how;
-    case 'spawned':
-      return action.type === (subjectIncarnation === 1 ? 'start' : 'restart');
-    case 'paused':
-      return action.type === 'pause';
-    case 'resumed':
-      return action.type === 'resume';
-    case 'exited':
-      return action.type === 'plan-crash' && event.crashPoint !== null;
-    default:
-      return false;
-  }
-}
-
 function causeOf(
   { actions: [action], atMs, rules, groups, hasBegun, hasMatch }: Watch,
   endMs: number,
-  awaitedPausesMs: ReadonlySet<number | null>,
+  isSimulated: boolean,
 ): IdleFault['cause'] {
   if (!hasBegun && atMs !== null && atMs >= endMs) return 'not due';
-  if (action?.type === 'pause' && awaitedPausesMs.has(atMs)) return 'in a step';
-  if (rules.length + groups.length === 0) return action?.type === 'plan-crash' ? 'not triggered' : 'no effect';
+  if (action?.type === 'pause' && !isSimulated) return 'in a step';
+  if (rules.length + groups.length === 0) return action?.type === 'plan-crash' ? 'not triggered' : 'not due';
   return hasMatch && rules[0]?.isHeld !== true ? 'spared' : 'no match';
 }
 
-function faultText({ actions, atMs, rules }: Watch, names: NamedNodes): string {
+function faultText({ actions, atMs, rules }: Pick<Watch, 'actions' | 'atMs' | 'rules'>, names: NamedNodes): string {
   const parts = actions[0]?.type === 'cut' ? faultsFromRules(rules) : actions;
   const commands = parts.map((action) => actionCommandText(action, names)).join(', ');
   return `"${commands}"${atMs === null ? '' : ` at ${atMs / 1000} s`}`;
@@ -408,7 +397,6 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   'not due': 'the run ended earlier',
   'no match': 'no message matched',
   spared: 'the messages that matched were spared by chance, or reached no running node',
-  'no effect': 'the node was in that state already, or was down',
   'in a step': 'a pause begins between two steps, and the node ended before that',
   'not triggered': 'the node never came to that step',
   'other links': 'no fault has exactly these links',

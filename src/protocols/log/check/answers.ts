@@ -29,6 +29,8 @@ const availableHint = 'If that is intended, set expect.outcome to "available"';
 
 export class LogAnswerTracker {
   readonly #clients = new Map<NodeId, OperationCounts>();
+  /** For each client, the answers that its earlier processes got. */
+  readonly #earlierAnswers = new Map<NodeId, number>();
   /** For each replica, the first slot that it has not applied yet. */
   readonly #applied = new Map<NodeId, number>();
   readonly #lastRecords = new Map<NodeId, { readonly incarnation: number; readonly sequence: number }>();
@@ -121,10 +123,15 @@ export class LogAnswerTracker {
   #countsOf(node: NodeId, incarnation: number): OperationCounts {
     let client = this.#clients.get(node);
     if (client === undefined || client.incarnation !== incarnation) {
+      this.#earlierAnswers.set(node, this.#allAnswersOf(node));
       client = { invoked: 0, answered: 0, typed: 0, hasPlan: true, incarnation };
       this.#clients.set(node, client);
     }
     return client;
+  }
+
+  #allAnswersOf(node: NodeId): number {
+    return (this.#earlierAnswers.get(node) ?? 0) + (this.#clients.get(node)?.answered ?? 0);
   }
 
   #recordApplied(node: NodeId, applied: number): void {
@@ -137,7 +144,8 @@ export class LogAnswerTracker {
       if (!isLive(view, node)) return [];
       const { invoked = 0, answered = 0, typed = 0, hasPlan = true } = this.#clients.get(node) ?? {};
       const asked = Math.max(invoked, typed + (hasPlan ? plannedRequestCount(plan) : 0));
-      return asked > answered ? [{ node, answered, asked }] : [];
+      const earlier = this.#earlierAnswers.get(node) ?? 0;
+      return asked > answered ? [{ node, answered: earlier + answered, asked: earlier + asked }] : [];
     });
   }
 
@@ -178,7 +186,7 @@ export class LogAnswerTracker {
   }
 
   #heldText(view: ClusterView, preset: Preset, behind: readonly NodeView[]): string {
-    const answered = preset.clients.reduce((sum, { node }) => sum + (this.#clients.get(node)?.answered ?? 0), 0);
+    const answered = preset.clients.reduce((sum, { node }) => sum + this.#allAnswersOf(node), 0);
     const answers = `${formatQuantity(answered, 'operation')} answered`;
     if (behind.length > 0)
       return `${answers}, while faults keep ${formatList(behind.map(({ label }) => label))} behind`;
