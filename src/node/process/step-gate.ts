@@ -7,6 +7,11 @@ import type { WorkerPause } from './pause.js';
 
 /** A step may begin for so long after the supervisor's frames were read. */
 const sliceMs = 5;
+/**
+ * Steps share a sync until they have taken this much longer than a slow disk will. Nothing leaves a node before the
+ * sync, and the batches of one that cannot keep up would grow until its silence looked like a stall.
+ */
+const batchMaxMs = 2_000;
 
 type StepGateOptions = {
   /** Whether no step may begin, however fresh the frames are. Call `retry` when that may have changed. */
@@ -20,6 +25,8 @@ export class StepGate {
   #heardAtMs = Number.NEGATIVE_INFINITY;
   /** #state !== 'open' <=> a step waits, and counts as work that the pause of the cluster has to wait for. */
   #state: 'open' | 'listening' | 'shut' = 'open';
+  /** The sum of the slices whose records wait for their sync. */
+  #batchMs = 0;
 
   constructor(private readonly options: StepGateOptions) {}
 
@@ -31,6 +38,16 @@ export class StepGate {
     this.options.pause.beginWork();
     this.#listen();
     return false;
+  }
+
+  /** Call it at the end of each slice that leaves records to write. */
+  keepsBatchOpen(syncDelayMs: number): boolean {
+    this.#batchMs += performance.now() - this.#heardAtMs;
+    return this.#batchMs < batchMaxMs + syncDelayMs;
+  }
+
+  endBatch(): void {
+    this.#batchMs = 0;
   }
 
   retry(): void {

@@ -149,12 +149,12 @@ describe('at the edges of a state', () => {
     [
       'queued writes share one sync',
       `slow-disk $ 60s; send save; send saving-work; send a; slow-disk $ 0; ${last}`,
-      { gotCount: 33, syncs: 2 },
+      { gotCount: 13, syncs: 2 },
     ],
     [
       'they share it across a pause',
       `slow-disk $ 60s; send save; send saving-work; send a; slow-disk $ 0; await save; pause $; resume $; ${last}`,
-      { gotCount: 33, syncs: 2 },
+      { gotCount: 13, syncs: 2 },
     ],
   ]);
 });
