@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { usageByApp } from '../../src/protocols/log/view/app-usage.js';
-import { commandUsage } from '../../src/tui/keys/command-line.js';
+import { commandUsage, offeredCommands } from '../../src/tui/keys/command-line.js';
 import { keyBindings } from '../../src/tui/keys/keymap.js';
 import { playKeys } from '../../src/tui/keys/play-keys.js';
 import { glossary } from '../../src/views/words/glossary.js';
@@ -52,6 +52,14 @@ async function commandTable(): Promise<string> {
   return table('command', 'use it to', rows);
 }
 
+function promptTable(): string {
+  const asCode = (form: string) => `\`${form.replaceAll('|', '\\|')}\``;
+  const rows = offeredCommands.flatMap(({ usage, help }) =>
+    help === null ? [] : [[usage.map(asCode).join(', '), help] as const],
+  );
+  return table('command', 'effect', rows);
+}
+
 const ofDashboard = ['Nodes', 'Faults', 'Run', 'Diagram', 'Time', 'Log and messages', 'Move', 'Home', 'Program'];
 const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 
@@ -94,6 +102,7 @@ test('the manual lists the commands, apps, keys, terms and limits that there are
     replicas: { apps: appTable() },
     'preset-keys': { 'preset keys': presetKeyTables() },
     keys: {
+      'prompt commands': promptTable(),
       'dashboard keys': keyTables(ofDashboard),
       'playground keys': keyTables(ofPlayground),
       'question keys': keyTables(['Be the node']),

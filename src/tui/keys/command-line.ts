@@ -1,11 +1,11 @@
-/** Parses the commands that the user types after `:`. They use the same verbs as the footer and the CLI. */
+/** The table of the commands that the user types after `:`. They use the same verbs as the footer and the CLI. */
 import { requestRejected } from '../../schema/session.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { paceNames } from '../../faults/pace.js';
-import { clockCommandUsage, parseClockCommand } from './time-keys.js';
+import { clockCommands } from './time-keys.js';
 import { exportFormats } from '../../views/diagram/export-formats.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { faultCommandUsage, parseFaultCommand } from './fault-requests.js';
+import { parseFaultCommand } from './fault-requests.js';
 import { nodeOf, nodesOf, type RunFacts } from '../state/facts.js';
 import {
   type KeyEffect,
@@ -18,10 +18,10 @@ import {
 } from '../state/state.js';
 import { killNode, pauseNode, restartNode, resumeNode, stopNode } from './node-keys.js';
 import { typeText } from './edit-keys.js';
-import { parseFileName, typedName, typedWords } from './file-name.js';
+import { parseFileName, typedWords } from './file-name.js';
 import { healAll, mayHealAll } from './heal-all.js';
 import { openList } from './fault-keys.js';
-import { alwaysAllowed, mayControl, perform, type Permission, requiresOpenRun } from './key-row.js';
+import { alwaysAllowed, mayControl, perform, requiresOpenRun } from './key-row.js';
 import { findNextMatch, goToSlot, mayShowSlots, toggleSlots, mayShowColumns } from './list-keys.js';
 import { showHelp } from './program-keys.js';
 import {
@@ -32,268 +32,189 @@ import {
   quitDashboard,
   setPace,
   startAgain,
-  switchToTarget,
 } from './run-keys.js';
 import { parseLoad } from './load-commands.js';
-import { parseProcessAction } from '../../faults/grammar/fault-command.js';
+import { faultActionUsage, parseProcessAction } from '../../faults/grammar/fault-command.js';
 import { processVerbs } from '../../faults/grammar/process-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { type SentenceLevel, sentenceLevels } from '../../views/sentences/sentence.js';
-import { tourNames } from '../state/tour.js';
-import type { HomeTarget } from '../state/menu.js';
+import type { ProtocolScreen } from '../parts/protocol-screen.js';
+import { asKey, type CommandRow, isOffered, type TypedCommand, verbOf } from './command-row.js';
+import { openCommands, parseBarePreset } from './open-commands.js';
 import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
 import { parseGroupCommand, parseLeaderCommand } from './node-groups.js';
-import { parsePauseAt, pauseAtUsage, resumeCluster } from './pause-keys.js';
+import { parsePauseAt, resumeCluster } from './pause-keys.js';
 import { isInBrowser, needsComputerText } from '../../system/platform.js';
 import { loadUsage } from '../../faults/grammar/load-command.js';
 import { withColumns } from '../state/column-nodes.js';
 import { parseNodes, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
 
-// The commands `record`, `export` and `save`, which write files.
-
 const offeredFormats = exportFormats.filter((format) => !isInBrowser || format !== 'html');
 
-const saveUsage: readonly string[] = [
-  'record [FILE]',
-  `export ${offeredFormats.join('|')} [FILE]`,
-  'save scenario [FILE]',
-  'save preset [FILE]',
-];
+/** Faults have a grammar of their own, which presets share. */
+const faultRow = (usage: readonly string[]): CommandRow => ({
+  usage,
+  help: null,
+  whyUnavailable: mayControl,
+  parse: parseFault,
+});
 
-/** Parses `record`, `export` and `save`. Returns null for other verbs. */
-function parseSaveCommand([verb, ...words]: readonly string[]): ParsedCommand | null {
-  const keep = (what: SaveRequest['what'], rest: readonly string[]): ParsedCommand => {
-    const saveTo = (file: string | null): ParsedCommand =>
-      parsedCommands({ type: 'keep', saveRequest: { what, file } });
-    return rest.length === 0 ? saveTo(null) : parseFileName(rest, saveTo);
-  };
-  if (verb === 'record') return keep('recording', words);
-  const [what, ...rest] = words;
-  if (verb === 'export') {
-    if (isInBrowser && what === 'html')
-      return requestRejected(
-        'A browser cannot export a web page; save the run with ":record", and export that file in a terminal.',
-      );
-    const format = exportFormats.find((name) => name === what);
-    return format === undefined
-      ? requestRejected(
-          `Type a format after "export", as in "export svg". The formats are ${offeredFormats.join(', ')}.`,
-        )
-      : keep(format, rest);
-  }
-  return verb === 'save' && (what === 'scenario' || what === 'preset') ? keep(what, rest) : null;
-}
-
-// `:` commands that open another run. They are named after the subcommands of `paxos-tui`.
-
-export const openRunUsage: readonly string[] = [
-  'start PRESET [--sim] [--seed 6] [--set loss=20%]',
-  'sim PRESET [--seed 6]',
-  'play [SCENARIO]',
-  'scenario NAME',
-  'gallery QUIRK',
-  'tour [TASK]',
-  ...(isInBrowser ? [] : ['replay FILE', 'attach ADDRESS']),
-];
-
-/**
- * Parses a command that opens another run. Returns null for other verbs. Typing just a preset's name starts the preset,
- * like a program's name in a shell.
- */
-function parseOpenCommand([verb = '', ...words]: readonly string[], { home }: State): ParsedCommand | null {
-  const rest = words.join(' ');
-  const go = (to: HomeTarget): ParsedCommand =>
-    parsedEffect((before, facts) => {
-      const { state, commands } = switchToTarget(before, facts, to);
-      return state.overlay?.type === 'question' ? transitionTo(state, { type: 'check', to }) : { state, commands };
-    });
-  const named = (what: string, to: (name: string) => HomeTarget): ParsedCommand =>
-    rest === ''
-      ? requestRejected(`The name of the ${what} is missing. The home screen (key P) lists the names.`)
-      : parseFileName(words, (name) => go(to(name)));
-  if (isInBrowser && (verb === 'replay' || verb === 'attach'))
-    return requestRejected(`${needsComputerText(`"${verb}"`)}.`);
-  switch (verb) {
-    case 'start':
-    case 'sim':
-      return rest === ''
-        ? requestRejected('The name of the preset is missing. The home screen (key P) lists the names.')
-        : parsePresetCommand(words, verb === 'sim', go);
-    case 'play':
-    case 'scenario':
-      if (verb === 'play' && rest === '') return go({ type: 'play', scenario: null });
-      return named('scenario', (scenario) => ({ type: 'play', scenario }));
-    case 'gallery':
-      return named('broken version', (name) => ({ type: 'exhibit', name }));
-    case 'tour':
-      return go({ type: 'step', name: rest === '' ? '1' : rest });
-    case 'replay':
-      return named('recording', (file) => ({ type: 'recording', file }));
-    case 'attach':
-      return rest === '' ? attachToOwnCluster(home, go) : named('cluster', (url) => ({ type: 'cluster', url }));
-    default: {
-      const isPreset = home.entries.some(({ target }) => target.type === 'preset' && target.name === verb);
-      const isPath = /[./]/.test(verb);
-      const isWhole = rest === '' || rest.startsWith('--');
-      return (isPreset || isPath) && isWhole ? parsePresetCommand([verb, ...words], false, go) : null;
-    }
-  }
-}
-
-/**
- * Parses a preset's name and its options. Accepts only the options that affect the run itself: --sim, --paused,
- * --seed, --pace and --set.
- */
-function parsePresetCommand(
-  words: readonly string[],
-  isSimulation: boolean,
-  go: (to: HomeTarget) => ParsedCommand,
-): ParsedCommand {
-  const end = words.findIndex((word, at) => at > 0 && word.startsWith('--'));
-  const options =
-    end === -1
-      ? []
-      : words
-          .slice(end)
-          .join(' ')
-          .split(/ (?=--)/);
-  const set: string[] = [];
-  let isSimulated = isSimulation;
-  let isPaused = false;
-  for (const option of options) {
-    const [word = '', value = ''] = option.split(/[ =](.*)/);
-    if (word === '--sim' && value === '') isSimulated = true;
-    else if (word === '--paused' && value === '') isPaused = true;
-    else if (word === '--seed' && /^\d{1,10}$/.test(value)) set.push(`seed=${value}`);
-    else if (word === '--pace' && paceNames.some((pace) => pace === value)) set.push(`pace=${value}`);
-    else if (word === '--set' && /^[\w.-]+=./.test(value)) set.push(value);
-    else
-      return requestRejected(
-        `The option "${option}" is not understood. Options look like this: "--sim", "--seed 6", "--pace fast", ` +
-          '"--set loss=20%".',
-      );
-  }
-  return parseFileName(end === -1 ? words : words.slice(0, end), (name) =>
-    go({ type: 'preset', name, isSimulated, ...(isPaused ? { isPaused } : {}), ...(set.length === 0 ? {} : { set }) }),
-  );
-}
-
-/** Attaches to the user's running cluster. Rejects the command if there is none, or more than one. */
-function attachToOwnCluster(
-  { entries, isLoaded }: State['home'],
-  go: (to: HomeTarget) => ParsedCommand,
-): ParsedCommand {
-  const running = entries.filter(({ target }) => target.type === 'cluster');
-  const [first, ...others] = running;
-  if (first === undefined) {
-    return requestRejected(
-      isLoaded
-        ? 'You have no other cluster running.'
-        : 'Which cluster? The home screen (key P) lists your running clusters.',
-    );
-  }
-  if (others.length > 0)
-    return requestRejected(
-      `${running.length} clusters are running. Choose one on the home screen, under "Running now".`,
-    );
-  return go(first.target);
-}
-
-/** Returns the possible next words, for Tab completion. Null unless the command is one that opens a run. */
-export function openCommandCompletions(
-  [verb, ...others]: readonly string[],
-  { home }: State,
-): readonly string[] | null {
-  const namesOf = (type: HomeTarget['type']): readonly string[] => [
-    ...new Set(
-      home.entries.flatMap(({ target }) => (target.type === type ? (targetArgument(target) ?? []) : [])).map(typedName),
-    ),
-  ];
-  const isPreset = verb === 'start' || verb === 'sim';
-  if (isPreset && others.length > 0)
-    return ['--seed', '--pace', '--paused', '--set', ...(verb === 'sim' ? [] : ['--sim'])];
-  if (isPreset) return namesOf('preset');
-  if (verb === 'play' || verb === 'scenario') return namesOf('play');
-  if (verb === 'gallery') return namesOf('exhibit');
-  if (verb === 'replay') return namesOf('recording');
-  if (verb === 'tour') return tourNames;
-  return null;
-}
-
-/**
- * Returns the argument of the `:` command that opens this target, such as the name of a preset. Returns null for a
- * target without a name, such as free play.
- */
-function targetArgument(to: HomeTarget): string | null {
-  switch (to.type) {
-    case 'preset':
-    case 'exhibit':
-    case 'step':
-      return to.name;
-    case 'play':
-      return to.scenario;
-    case 'votes':
-      return null;
-    case 'recording':
-    case 'lecture':
-      return to.file;
-    case 'question':
-      return String(to.number);
-    case 'cluster':
-      return to.url;
-  }
-}
-
-const membersUsage = 'members [add NODE] [remove NODE] [quorums 2+2]';
-
-/** Extra help text for commands whose syntax is not self-explanatory, keyed by the syntax. */
-export const commandNotes: ReadonlyMap<string, string> = new Map([
-  ['heal all', 'ends all faults, also those of nodes, as the key H does'],
-  [pauseAtUsage, 'pauses the cluster when the next such message is on its way'],
-  [
-    membersUsage,
-    'changes which replicas vote, as in "members add r3". With "quorums 3+2", phase 1 needs 3 replicas and ' +
+/** In the order of the help. */
+const commandRows: readonly CommandRow[] = [
+  faultRow(['kill NODE', 'stop NODE', 'restart NODE [wiped]', 'wipe NODE', 'pause NODE']),
+  {
+    usage: ['pause at TYPE|nothing'],
+    names: ['pause at'],
+    help:
+      '[pauses the cluster](dashboard.md#pause-the-cluster) when the next message of this type is sent. ' +
+      '`nothing` cancels that',
+    note: 'pauses the cluster when the next such message is on its way',
+    whyUnavailable: mayControl,
+    parse: ({ words, facts }) => parsePauseAt(words, facts),
+  },
+  faultRow(['resume NODE', ...faultActionUsage]),
+  {
+    usage: ['heal all'],
+    names: ['heal all'],
+    help: null,
+    note: 'ends all faults, also those of nodes, as the key H does',
+    whyUnavailable: mayHealAll,
+    parse: asKey(healAll),
+  },
+  faultRow(['undo']),
+  {
+    usage: ['pace slow|normal|fast|full'],
+    help: 'sets [the pace](dashboard.md#slow-motion)',
+    whyUnavailable: mayControl,
+    parse: parsePace,
+    complete: () => paceNames,
+  },
+  {
+    usage: ['propose VALUE [PROPOSER]', 'propose OPERATION'],
+    help: 'proposes a value in the current decree, or sends a command to a replicated log',
+    whyUnavailable: mayControl,
+    parse: ({ rest, state, facts }) => protocolScreenOf(facts).parseProposeCommand(rest, state, facts),
+    complete: ({ words, facts }) => protocolScreenOf(facts).nextWordCompletions(words, facts),
+  },
+  {
+    usage: ['members [add NODE] [remove NODE] [quorums 2+2]'],
+    help: 'changes which replicas vote, and the quorum sizes of phase 1 and phase 2',
+    note:
+      'changes which replicas vote, as in "members add r3". With "quorums 3+2", phase 1 needs 3 replicas and ' +
       'phase 2 needs 2',
-  ],
-]);
-
-/** The syntax of each command, for the hint below the input line. */
-export const commandUsage: readonly string[] = [
-  'kill NODE',
-  'stop NODE',
-  'restart NODE [wiped]',
-  'wipe NODE',
-  'pause NODE',
-  pauseAtUsage,
-  'resume NODE',
-  ...faultCommandUsage,
-  'pace slow|normal|fast|full',
-  'propose VALUE [PROPOSER]',
-  'propose OPERATION',
-  membersUsage,
-  ...loadUsage,
-  'slot 42',
-  'slots',
-  'next decree [VALUE] [PROPOSER]',
-  ...clockCommandUsage,
-  'columns NODE...',
-  'filter TEXT',
-  'search TEXT',
-  'level debug|info|warning|error',
-  'faults',
-  'held',
-  ...openRunUsage,
-  'save',
-  ...saveUsage,
-  'copy',
-  'again',
-  'home',
-  'presets',
-  'help',
-  'quit',
+    whyUnavailable: (state, facts) => mayControl(state, facts) ?? reasonsOf(facts).whyNoMembershipChange,
+    parse: ({ text, rest, state, facts }) =>
+      parseWithLeader(text, state, facts) ??
+      protocolScreenOf(facts).parseProposeCommand(`members ${rest}`, state, facts),
+    complete: ({ words, facts }) => protocolScreenOf(facts).nextWordCompletions(['members', ...words], facts),
+  },
+  {
+    usage: loadUsage,
+    help:
+      'starts or stops generating load. This example keeps 100 operations of 64 bytes in flight, ' +
+      'of which 20 % are reads',
+    whyUnavailable: (state, facts) => mayControl(state, facts) ?? reasonsOf(facts).whyNoLoad,
+    parse: ({ rest, facts }) => parseLoad(rest, facts),
+  },
+  {
+    usage: ['slot 42'],
+    help: 'shows one slot',
+    whyUnavailable: (_state, facts) => reasonsOf(facts).whyNoSlots,
+    parse: parseSlot,
+  },
+  { usage: ['slots'], help: 'shows all slots', whyUnavailable: mayShowSlots, parse: asKey(toggleSlots) },
+  {
+    usage: ['next decree [VALUE] [PROPOSER]'],
+    help: "starts the next decree, for this value alone. Without one, the clients propose the preset's values again",
+    whyUnavailable: (state, facts) => mayControl(state, facts) ?? mayOpenNextDecree(state, facts),
+    parse: parseNextDecree,
+  },
+  ...clockCommands,
+  {
+    usage: ['columns NODE...'],
+    help: 'shows the logs of these nodes or roles side by side',
+    whyUnavailable: mayShowColumns,
+    parse: parseColumns,
+  },
+  {
+    usage: ['filter TEXT'],
+    help: 'filters the log',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest }) => ({ ok: true, commands: [], settings: { filter: rest } }),
+  },
+  {
+    usage: ['search TEXT'],
+    help: 'searches the log',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest }) => parseSearch(rest),
+  },
+  {
+    usage: ['level debug|info|warning|error'],
+    help: 'sets how much the log shows',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest }) => parseLogLevel(rest),
+    complete: () => sentenceLevels,
+  },
+  {
+    usage: ['faults'],
+    help: 'shows the active faults',
+    whyUnavailable: requiresOpenRun,
+    parse: asKey(openList('faults')),
+  },
+  { usage: ['held'], help: 'shows the held messages', whyUnavailable: requiresOpenRun, parse: asKey(openList('held')) },
+  ...openCommands,
+  { usage: ['save'], help: 'saves the log', whyUnavailable: requiresOpenRun, parse: asKey(perform({ type: 'save' })) },
+  {
+    usage: ['record [FILE]'],
+    help: 'saves the recording',
+    whyUnavailable: requiresOpenRun,
+    parse: ({ text }) => parseSave('recording', typedWords(text).slice(1)),
+  },
+  {
+    usage: [`export ${offeredFormats.join('|')} [FILE]`],
+    help:
+      'saves a diagram of the whole run, or of its newest decisions if the run is too long. While the diagram (`5`) ' +
+      'is open, it saves the visible rows. `chart` saves [the charts](dashboard.md#see-what-each-fault-cost) as SVG, ' +
+      'and so does `svg` while they are open; `csv` saves [their table](recordings.md#get-the-numbers). `html` is ' +
+      'always [a page](web-pages.md) of the whole run',
+    whyUnavailable: requiresOpenRun,
+    parse: parseExport,
+  },
+  {
+    usage: ['save scenario [FILE]'],
+    names: ['save scenario'],
+    help: 'saves a run of single-decree Paxos as a [scenario](scenarios.md)',
+    whyUnavailable: requiresOpenRun,
+    parse: ({ text }) => parseSave('scenario', typedWords(text).slice(2)),
+  },
+  {
+    usage: ['save preset [FILE]'],
+    names: ['save preset'],
+    help: 'saves the preset with [your faults and requests](presets.md#save-what-you-played) at their times',
+    whyUnavailable: requiresOpenRun,
+    parse: ({ text }) => parseSave('preset', typedWords(text).slice(2)),
+  },
+  {
+    usage: ['copy'],
+    help: 'copies the pane',
+    whyUnavailable: requiresOpenRun,
+    parse: asKey(perform({ type: 'copy' })),
+  },
+  { usage: ['again'], help: 'starts the run again', whyUnavailable: mayRestartRun, parse: asKey(startAgain) },
+  { usage: ['home', 'presets'], help: 'goes to the home screen', whyUnavailable: alwaysAllowed, parse: asKey(goHome) },
+  { usage: ['help'], help: 'shows the help', whyUnavailable: alwaysAllowed, parse: asKey(showHelp) },
+  { usage: ['quit'], names: ['quit', 'q'], help: 'quits', whyUnavailable: alwaysAllowed, parse: asKey(quitDashboard) },
 ];
 
-export const commandVerbs: readonly string[] = [...new Set(commandUsage.map((form) => form.split(' ')[0] ?? ''))];
+export const offeredCommands: readonly CommandRow[] = commandRows.filter(isOffered);
+export const commandUsage: readonly string[] = offeredCommands.flatMap(({ usage }) => usage);
+export const commandVerbs: readonly string[] = [...new Set(commandUsage.map(verbOf))];
+
+export const commandNamed = (name: string): CommandRow | undefined =>
+  commandRows.find(({ usage, names = usage.map(verbOf) }) => names.includes(name));
+
+export const commandNoteOf = (form: string): string | undefined =>
+  commandRows.find(({ usage }) => usage.includes(form))?.note;
 
 /**
  * Returns the usage lines that match the command being typed. If more than three match, returns only their command
@@ -302,118 +223,93 @@ export const commandVerbs: readonly string[] = [...new Set(commandUsage.map((for
 export function commandUsageFor(text: string): string {
   const typed = text.trimStart();
   const [verb = ''] = typed.split(/\s/);
-  const forms = commandUsage.filter((form) => (typed === verb ? form.startsWith(verb) : form.split(' ')[0] === verb));
-  const withNote = (form: string): string => (commandNotes.has(form) ? `${form}: ${commandNotes.get(form)}` : form);
+  const forms = commandUsage.filter((form) => (typed === verb ? form.startsWith(verb) : verbOf(form) === verb));
+  const withNote = (form: string): string => [form, commandNoteOf(form)].filter(Boolean).join(': ');
   if (forms.length > 0 && forms.length <= 3) return forms.map(withNote).join('; ');
-  return (forms.length === 0 ? commandVerbs : forms.map((form) => form.split(' ')[0])).join(', ');
+  return (forms.length === 0 ? commandVerbs : forms.map(verbOf)).join(', ');
 }
 
-/**
- * The `:` commands that do the same as a key. Each entry holds the key's handler, and a check whether the command is
- * available now.
- */
-const commandEffects: ReadonlyMap<string, readonly [KeyEffect, Permission]> = new Map([
-  ['faults', [openList('faults'), requiresOpenRun]],
-  ['held', [openList('held'), requiresOpenRun]],
-  ['slots', [toggleSlots, mayShowSlots]],
-  ['save', [perform({ type: 'save' }), requiresOpenRun]],
-  ['copy', [perform({ type: 'copy' }), requiresOpenRun]],
-  ['again', [startAgain, mayRestartRun]],
-  ['home', [goHome, alwaysAllowed]],
-  ['presets', [goHome, alwaysAllowed]],
-  ['help', [showHelp, alwaysAllowed]],
-  ['quit', [quitDashboard, alwaysAllowed]],
-  ['q', [quitDashboard, alwaysAllowed]],
-]);
-
 export function parseCommand(text: string, state: State, facts: RunFacts): ParsedCommand {
-  const [verb = '', ...words] = text.trim().split(/\s+/);
-  const rest = words.join(' ');
+  const line = text.trim().split(/\s+/);
+  const [verb = '', second] = line;
   if (verb === '?') return parsedEffect(listCommands);
-  if (verb === 'filter') return { ok: true, commands: [], settings: { filter: rest } };
-  if (verb === 'search') return parseSearch(rest);
-  if (verb === 'columns') return parseColumns(text, state, facts);
-  if (verb === 'level') return parseLogLevel(rest);
-  const clock = parseClockCommand(verb, words, state, facts);
-  if (clock !== null) return clock;
-  const kept = parseSaveCommand(typedWords(text));
-  if (kept !== null) return facts.kind === null ? requestRejected('No run is open.') : kept;
-  const known = commandEffects.get(verb);
-  if (known !== undefined) {
-    const [effect, permission] = known;
-    const reason = rest === '' ? permission(state, facts) : `"${rest}" is not understood.`;
-    return reason === null ? parsedEffect(effect) : requestRejected(reason);
-  }
-  const away = parseOpenCommand(typedWords(text), state);
-  if (away !== null) return away;
-  if (verb === 'slot') return parseSlotCommand(rest, facts);
-  const { extraCommandVerbs, parseProposeCommand } = protocolScreenOf(facts);
-  const ofApp = extraCommandVerbs(facts);
-  const isOperation = ofApp.includes(verb);
-  const verbs = [...commandVerbs, ...ofApp];
-  if (!verbs.includes(verb)) {
-    return requestRejected(`"${verb}" is not a command${didYouMean(verb, verbs) || '; "help" lists them all.'}`);
-  }
-  const refusal = mayControl(state, facts);
+  const ofTwoWords = commandNamed(`${verb} ${second}`);
+  const row = ofTwoWords ?? commandNamed(verb);
+  if (row === undefined) return parseBarePreset(text, state) ?? parseOperation(text, state, facts);
+  const refusal = isOffered(row) ? row.whyUnavailable(state, facts) : `${needsComputerText(`"${verb}"`)}.`;
   if (refusal !== null) return requestRejected(refusal);
-  if (verb === 'heal' && rest === 'all') {
-    const reason = mayHealAll(state, facts);
-    return reason === null ? parsedEffect(healAll) : requestRejected(reason);
-  }
-  if (verb === 'pause' && words[0] === 'at') return parsePauseAt(words.slice(1), facts);
-  if (isOperation && !commandVerbs.includes(verb)) return parseProposeCommand(text, state, facts);
-  const ofLeader = parseLeaderCommand(text, { state, facts }, (named) => parseCommand(named, state, facts));
-  if (ofLeader !== null) return ofLeader;
-  const isOfOneNode = processVerbs.includes(verb) || nodeFaultVerbs.includes(verb);
-  return (
-    (isOfOneNode
-      ? parseGroupCommand([verb, ...words], { state, facts }, (each) => parseCommand(each.join(' '), state, facts))
-      : null) ??
-    parseNodeCommand([verb, ...words], facts) ??
-    parseFaultCommand(text, state, facts, null) ??
-    parseRunCommand(verb, words, state, facts)
-  );
+  const words = line.slice(row === ofTwoWords ? 2 : 1);
+  return row.parse({ text, words, rest: words.join(' '), state, facts });
+}
+
+/** The commands of a log's app, such as `put`, need no "propose". */
+function parseOperation(text: string, state: State, facts: RunFacts): ParsedCommand {
+  const [verb = ''] = text.trim().split(/\s+/);
+  const { extraCommandVerbs, parseProposeCommand } = protocolScreenOf(facts);
+  const verbs = [...commandVerbs, ...extraCommandVerbs(facts)];
+  if (!verbs.includes(verb))
+    return requestRejected(`"${verb}" is not a command${didYouMean(verb, verbs) || '; "help" lists them all.'}`);
+  const refusal = mayControl(state, facts);
+  return refusal === null ? parseProposeCommand(text, state, facts) : requestRejected(refusal);
 }
 
 /** Opens the help at its section of commands. */
 const listCommands: KeyEffect = (state) => transitionTo(typeText(showHelp(state).state, '(type : first)'));
 
-function parseRunCommand(verb: string, words: readonly string[], state: State, facts: RunFacts): ParsedCommand {
-  const rest = words.join(' ');
-  const { parseProposeCommand, parseNextDecreeProposal, unavailableReasons } = protocolScreenOf(facts);
-  switch (verb) {
-    case 'pace': {
-      const pace = paceNames.find((name) => name === rest);
-      return pace === undefined
-        ? requestRejected(`The pace must be one of ${paceNames.join(', ')}.`)
-        : { ok: true, commands: [setPace(pace), ...(state.isStepByStep ? [resumeCluster] : [])] };
-    }
-    case 'propose':
-      return parseProposeCommand(rest, state, facts);
-    case 'members':
-      return unavailableReasons.whyNoMembershipChange === null
-        ? parseProposeCommand(`members ${rest}`, state, facts)
-        : requestRejected(unavailableReasons.whyNoMembershipChange);
-    case 'load':
-      return unavailableReasons.whyNoLoad === null
-        ? parseLoad(rest, facts)
-        : requestRejected(unavailableReasons.whyNoLoad);
-    case 'next': {
-      if (words[0] !== 'decree') return requestRejected('Did you mean "next decree"?');
-      const refusal = mayOpenNextDecree(state, facts);
-      if (refusal !== null) return requestRejected(refusal);
-      if (words.length === 1) return parsedCommands(openNextDecree);
-      return parseNextDecreeProposal?.(words.slice(1).join(' '), facts) ?? requestRejected('It takes no value here.');
-    }
-    default:
-      return requestRejected(`"${verb}" is not a command.`);
-  }
+const reasonsOf = (facts: RunFacts): ProtocolScreen['unavailableReasons'] => protocolScreenOf(facts).unavailableReasons;
+
+const parseWithLeader = (text: string, state: State, facts: RunFacts): ParsedCommand | null =>
+  parseLeaderCommand(text, { state, facts }, (named) => parseCommand(named, state, facts));
+
+function parseFault({ text, state, facts }: TypedCommand): ParsedCommand {
+  const line = text.trim().split(/\s+/);
+  const [verb = ''] = line;
+  const isOfOneNode = processVerbs.includes(verb) || nodeFaultVerbs.includes(verb);
+  const parseEach = (each: readonly string[]): ParsedCommand => parseCommand(each.join(' '), state, facts);
+  return (
+    parseWithLeader(text, state, facts) ??
+    (isOfOneNode ? parseGroupCommand(line, { state, facts }, parseEach) : null) ??
+    parseNodeCommand(line, facts) ??
+    parseFaultCommand(text, state, facts, null) ??
+    requestRejected(`"${verb}" is not a command.`)
+  );
+}
+
+function parsePace({ rest, state }: TypedCommand): ParsedCommand {
+  const pace = paceNames.find((name) => name === rest);
+  return pace === undefined
+    ? requestRejected(`The pace must be one of ${paceNames.join(', ')}.`)
+    : { ok: true, commands: [setPace(pace), ...(state.isStepByStep ? [resumeCluster] : [])] };
+}
+
+function parseNextDecree({ words: [noun, ...value], facts }: TypedCommand): ParsedCommand {
+  if (noun !== 'decree') return requestRejected('Did you mean "next decree"?');
+  if (value.length === 0) return parsedCommands(openNextDecree);
+  return (
+    protocolScreenOf(facts).parseNextDecreeProposal?.(value.join(' '), facts) ??
+    requestRejected('It takes no value here.')
+  );
+}
+
+function parseSave(what: SaveRequest['what'], fileWords: readonly string[]): ParsedCommand {
+  const saveTo = (file: string | null): ParsedCommand => parsedCommands({ type: 'keep', saveRequest: { what, file } });
+  return fileWords.length === 0 ? saveTo(null) : parseFileName(fileWords, saveTo);
+}
+
+function parseExport({ text }: TypedCommand): ParsedCommand {
+  const [, what, ...fileWords] = typedWords(text);
+  if (isInBrowser && what === 'html')
+    return requestRejected(
+      'A browser cannot export a web page; save the run with ":record", and export that file in a terminal.',
+    );
+  const format = exportFormats.find((name) => name === what);
+  return format === undefined
+    ? requestRejected(`Type a format after "export", as in "export svg". The formats are ${offeredFormats.join(', ')}.`)
+    : parseSave(format, fileWords);
 }
 
 /** The columns stand in the order in which they are named. */
-function parseColumns(text: string, state: State, facts: RunFacts): ParsedCommand {
-  const refusal = mayShowColumns(state, facts);
-  if (refusal !== null) return requestRejected(refusal);
+function parseColumns({ text, facts }: TypedCommand): ParsedCommand {
   const nodes = new Set<NodeId>();
   for (const word of splitFaultWords(text).slice(1)) {
     const named = parseNodes([word], nodesOf(facts));
@@ -426,12 +322,10 @@ function parseColumns(text: string, state: State, facts: RunFacts): ParsedComman
   return requestRejected(`Type nodes or a role after "columns", as in "columns ${labels.slice(0, 2).join(' ')}".`);
 }
 
-function parseSlotCommand(text: string, facts: RunFacts): ParsedCommand {
-  const refusal = protocolScreenOf(facts).unavailableReasons.whyNoSlots;
-  if (refusal !== null) return requestRejected(refusal);
-  if (!/^\d{1,15}$/.test(text)) return requestRejected('Type a slot number after "slot", as in "slot 42".');
+function parseSlot({ rest, facts }: TypedCommand): ParsedCommand {
+  if (!/^\d{1,15}$/.test(rest)) return requestRejected('Type a slot number after "slot", as in "slot 42".');
   const { firstSlot, lastSlot } = facts.slots;
-  const slot = Number(text);
+  const slot = Number(rest);
   if (lastSlot === null) return requestRejected('Nothing was proposed yet.');
   if (slot < firstSlot || slot > lastSlot)
     return requestRejected(`Slot ${slot} cannot be shown: the list has only slots ${firstSlot} to ${lastSlot}.`);

@@ -303,8 +303,6 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
 
 // Commands about faults. The user types them after `:` or in the faults panel.
 
-export const faultCommandUsage: readonly string[] = [...faultActionUsage, 'heal all', 'undo'];
-
 /**
  * Parses a command about faults, or returns null for any other command. If the user is editing a fault, `replaced` is
  * the old version.
@@ -316,7 +314,7 @@ export function parseFaultCommand(
   replaced: Fault | null,
 ): ParsedCommand | null {
   const [verb = '', ...words] = splitFaultWords(text);
-  if (!faultCommandUsage.some((form) => form.split(' ')[0] === verb)) return null;
+  if (verb !== 'undo' && !faultActionUsage.some((form) => form.split(' ')[0] === verb)) return null;
   // The command line handles "heal all", which is about processes too.
   if (verb === 'heal' && words.join(' ') === 'all') return null;
   if (verb === 'undo') {

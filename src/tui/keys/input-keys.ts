@@ -9,7 +9,7 @@ import {
   parseSearch,
   commandUsage,
   commandVerbs,
-  openCommandCompletions,
+  commandNamed,
 } from './command-line.js';
 import { ratioExpectedText } from '../../faults/grammar/parse-fault.js';
 import {
@@ -36,11 +36,9 @@ import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { hasLossRatio, parseFaultCommand, setLossRatio } from './fault-requests.js';
-import { paceNames } from '../../faults/pace.js';
 import { crashPointByWord, crashPointWords } from '../../faults/grammar/node-fault-kinds.js';
 import { faultUsageNote } from '../../faults/grammar/parse-fault.js';
 import { messageNamesForCrash } from '../../faults/grammar/request-problems.js';
-import { sentenceLevels } from '../../views/sentences/sentence.js';
 import { parseVotes, splitVotesLine } from '../../views/words/typed-votes.js';
 import { asSentence } from '../../faults/grammar/fault-command.js';
 import { lineOf, splitAtCursor } from '../state/edited-line.js';
@@ -349,11 +347,8 @@ function inputCompletions(words: readonly string[], purpose: string, state: Stat
   if (purpose !== 'command' && purpose !== 'fault') return [];
   const [verb] = words;
   if (verb === undefined) return [...new Set([...commandVerbs, ...operation([])])];
-  if (verb === 'propose') return operation(words.slice(1));
-  if (verb === 'members') return operation(words);
-  if (verb === 'pace') return paceNames;
-  if (verb === 'level') return sentenceLevels;
-  const known = openCommandCompletions(words, state) ?? faultWordCompletions(words, facts);
+  const known =
+    commandNamed(verb)?.complete?.({ words: words.slice(1), state, facts }) ?? faultWordCompletions(words, facts);
   if (known !== null) return known;
   const forms = commandUsage.filter((form) => form.split(' ')[0] === verb);
   if (forms.some((form) => /\b(?:NODE|FROM|TO)\b/.test(form)))

@@ -3,7 +3,9 @@
  */
 import type { PlayState } from '../../schema/playground.js';
 import { requestRejected } from '../../schema/session.js';
-import { openRunUsage, parseCommand } from './command-line.js';
+import { parseCommand } from './command-line.js';
+import { isOffered, verbOf } from './command-row.js';
+import { openCommands } from './open-commands.js';
 import { parseFileName, typedWords } from './file-name.js';
 import {
   type InputLine,
@@ -70,7 +72,7 @@ const dashboardVerbs = [
   'again',
   'quit',
   'q',
-  ...openRunUsage.map((form) => form.split(' ')[0] ?? ''),
+  ...openCommands.filter(isOffered).flatMap(({ usage }) => usage.map(verbOf)),
 ];
 
 /**

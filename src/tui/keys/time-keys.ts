@@ -20,7 +20,8 @@ import {
   transitionTo,
 } from '../state/state.js';
 import { isInPast, rankOf, timeRank, viewerRank } from './footer-keys.js';
-import { type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
+import { asKey, type CommandRow } from './command-row.js';
+import { alwaysAllowed, type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
 import { pauseKey, stepCluster } from './pause-keys.js';
 import { isPauseExpected } from '../state/pending-requests.js';
 
@@ -371,65 +372,76 @@ const oldestEventText = ({ events }: RunFacts): string =>
 
 // Commands of the clock, typed after `:`.
 
-export const clockCommandUsage: readonly string[] = [
-  'goto slot 7',
-  'event 120',
-  'time 1.25s',
-  'step [100]',
-  'back [100]',
-  'run',
-  'stop clock',
-  'now',
-  'branch',
-  'compare',
+export const clockCommands: readonly CommandRow[] = [
+  {
+    usage: ['goto slot 7'],
+    help: 'goes to the next match of a slot, a time, a ballot or text from the log',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest, state, facts }) => parseMoment(rest, state, facts),
+  },
+  {
+    usage: ['event 120'],
+    help: 'goes to this event',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest, facts }) => parseEvent(rest, facts),
+  },
+  {
+    usage: ['time 1.25s'],
+    help: 'goes to this time',
+    whyUnavailable: alwaysAllowed,
+    parse: ({ rest, facts }) => parseTime(rest, facts),
+  },
+  {
+    usage: ['step [100]'],
+    help: 'goes forward by this many events',
+    whyUnavailable: mayStep(1),
+    parse: ({ rest }) => parseSteps('step', rest),
+  },
+  {
+    usage: ['back [100]'],
+    help: 'goes back by this many events',
+    whyUnavailable: mayStep(-1),
+    parse: ({ rest }) => parseSteps('back', rest),
+  },
+  {
+    usage: ['run'],
+    help: 'resumes a simulation. In any other run, it returns to the present',
+    whyUnavailable: (state, facts) =>
+      facts.clockState === 'running' ? 'The clock is running already.' : mayToggleClock(state, facts),
+    parse: asKey((state, facts) =>
+      (facts.clockState === null && !isOnSteps(state) ? returnToPresent : toggleClock)(state, facts),
+    ),
+  },
+  {
+    usage: ['stop clock'],
+    names: ['stop clock'],
+    help: 'stops a simulation',
+    whyUnavailable: (state, facts) =>
+      facts.clockState === 'stopped' || (facts.clockState === null && state.atEvent !== null)
+        ? 'The clock is stopped already.'
+        : mayToggleClock(state, facts),
+    parse: asKey(toggleClock),
+  },
+  { usage: ['now'], help: 'returns to the present', whyUnavailable: mayReturnToPresent, parse: asKey(returnToPresent) },
+  {
+    usage: ['branch'],
+    help: '[reruns a simulation from a past event](dashboard.md#go-back-in-time), like `A`',
+    whyUnavailable: mayBranch,
+    parse: asKey(branch),
+  },
+  {
+    usage: ['compare'],
+    help: 'compares the two runs, like `V`',
+    whyUnavailable: mayCompareBranches,
+    parse: asKey(compareBranches),
+  },
 ];
 
-/** Parses a `:` command that controls time, such as `goto` or `stop clock`. Returns null for other commands. */
-export function parseClockCommand(
-  verb: string,
-  words: readonly string[],
-  state: State,
-  facts: RunFacts,
-): ParsedCommand | null {
-  const rest = words.join(' ');
-  const unless = (permission: Permission, effect: KeyEffect): ParsedCommand => {
-    const reason = permission(state, facts);
-    return reason === null ? parsedEffect(effect) : requestRejected(reason);
-  };
-  switch (verb) {
-    case 'goto':
-      return parseMoment(rest, state, facts);
-    case 'event':
-      return parseEvent(rest, facts);
-    case 'time':
-      return parseTime(rest, facts);
-    case 'step':
-    case 'back': {
-      const by = rest === '' ? 1 : Number(rest);
-      if (!/^\d{0,9}$/.test(rest) || by < 1)
-        return requestRejected(`Type a number of events after "${verb}", as in "${verb} 100".`);
-      const direction = verb === 'step' ? 1 : -1;
-      return unless(mayStep(direction), stepEvents(by * direction));
-    }
-    case 'run':
-    case 'now':
-      if (rest !== '') return requestRejected(`"${rest}" is not understood.`);
-      if (verb === 'now') return unless(mayReturnToPresent, returnToPresent);
-      if (facts.clockState === 'running') return requestRejected('The clock is running already.');
-      // In a simulation, `:run` starts the clock. In any other session, `:run` jumps to the newest event.
-      return unless(mayToggleClock, facts.clockState === null && !isOnSteps(state) ? returnToPresent : toggleClock);
-    case 'branch':
-    case 'compare':
-      if (rest !== '') return requestRejected(`"${rest}" is not understood.`);
-      return verb === 'branch' ? unless(mayBranch, branch) : unless(mayCompareBranches, compareBranches);
-    case 'stop':
-      if (rest !== 'clock') return null;
-      if (facts.clockState === 'stopped' || (facts.clockState === null && state.atEvent !== null))
-        return requestRejected('The clock is stopped already.');
-      return unless(mayToggleClock, toggleClock);
-    default:
-      return null;
-  }
+function parseSteps(verb: 'step' | 'back', text: string): ParsedCommand {
+  const count = text === '' ? 1 : Number(text);
+  if (!/^\d{0,9}$/.test(text) || count < 1)
+    return requestRejected(`Type a number of events after "${verb}", as in "${verb} 100".`);
+  return parsedEffect(stepEvents(verb === 'step' ? count : -count));
 }
 
 function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
