@@ -3,8 +3,8 @@
  * only later. So at each change of the rules, the supervisor puts a mark into such a node's socket, and sends the new
  * rules with the same serial number on the link.
  *
- * The two arrive in any order, and a full socket drops the mark. So when either arrives, we first read the whole socket,
- * and then pass on each datagram with all the rules that were in force between the marks around it.
+ * The two arrive in any order, and a full socket drops the mark. So when either arrives, we first read the whole
+ * socket, and then pass on each datagram with all the rules that were in force between the marks around it.
  */
 import type { FaultSettings } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';

@@ -16,8 +16,8 @@ const shared = { cluster: '00000000000000cc', configurationDigest: 1, disk };
 const datagramOf = createDatagramWriter({ ...shared, from, incarnation: 1 });
 
 /**
- * Returns the messages that the node gets. A letter is a message, and a number a mark. `cut1` and `open1` are frames with
- * the mark 1. At a dot, a drain ends.
+ * Returns the messages that the node gets. A letter is a message, and a number a mark. `cut1` and `open1` are frames
+ * with the mark 1. At a dot, a drain ends.
  */
 function received(script: string): string {
   const got: string[] = [];
