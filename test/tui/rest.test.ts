@@ -3,6 +3,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { paces } from '../../src/faults/pace.js';
+import { type Random, seededRandom } from '../../src/faults/random.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { createWorld } from '../../src/sim/world/world.js';
@@ -11,6 +12,7 @@ import { isRoutine } from '../../src/timeline/routine.js';
 import { tableOrder } from '../../src/views/cluster/node-cells.js';
 import { createLivePanes } from '../../src/tui/panes/live-panes.js';
 import { Store } from '../../src/tui/store.js';
+import { testSeed } from '../seeds.js';
 import { factsOf, feedOf, framedScreenOf, presetWith, press, stateAt } from './scene.js';
 
 async function recordsOf(name: string, seconds: number, overrides: readonly string[] = []) {
@@ -26,6 +28,21 @@ function isNewsIn(feed: RecordFeed, record: TraceRecord): boolean {
   feed.addRecords([record]);
   feed.flushReorderBuffer();
   return feed.takeNews();
+}
+
+/** Frames are dear, so routine records that follow each other share them. The seed says where else a series ends. */
+function inSeries(records: readonly TraceRecord[], random: Random) {
+  const feed = feedOf([]);
+  const all: { readonly isNews: boolean; readonly series: TraceRecord[]; atMs: number }[] = [];
+  for (const record of records) {
+    const isNews = isNewsIn(feed, record);
+    const last = all.at(-1);
+    if (last?.isNews === isNews && random.between(1, 20) > 1) {
+      last.series.push(record);
+      last.atMs = record.atMs;
+    } else all.push({ isNews, series: [record], atMs: record.atMs });
+  }
+  return all;
 }
 
 /** Its scale follows the clock. */
@@ -45,7 +62,6 @@ test.for([
     const records = await recordsOf(name, seconds, overrides);
     const whole = feedOf(records);
     const selected = tableOrder(whole.cluster.nodes.values())[1]?.node ?? null;
-    const ahead = feedOf([]);
     const feed = feedOf([]);
     const views = viewKeys.map((keys) => ({
       keys,
@@ -56,20 +72,20 @@ test.for([
       views.map(({ state, panes }) => framedScreenOf(state, feed, factsOf(feed, { elapsedMs }), panes));
     const changes: string[] = [];
     let routineCount = 0;
-    for (const record of records) {
+    for (const { isNews, series, atMs } of inSeries(records, seededRandom(testSeed()))) {
       const { widthMs } = feed.traffic.series.buckets;
-      const before = isNewsIn(ahead, record) ? null : framesAt(record.atMs);
-      isNewsIn(feed, record);
+      const before = isNews ? null : framesAt(atMs);
+      for (const record of series) isNewsIn(feed, record);
       if (before === null) continue;
-      routineCount++;
+      routineCount += series.length;
       // The axis of the charts is a clock too. It is rescaled whenever the run has doubled its length.
       const rescaledView =
         feed.traffic.series.buckets.widthMs === widthMs ? -1 : views.findIndex(({ keys }) => keys[0] === '6');
-      for (const [view, rows] of framesAt(record.atMs).entries())
+      for (const [view, rows] of framesAt(atMs).entries())
         for (const [y, row] of rows.entries()) {
           const old = before[view]?.[y] ?? '';
           if (old === row || isTimeline(row) || view === rescaledView) continue;
-          changes.push(stripVTControlCharacters(`${views[view]?.keys} at ${record.atMs} ms:\n${old}\n${row}`));
+          changes.push(stripVTControlCharacters(`${views[view]?.keys} at ${atMs} ms:\n${old}\n${row}`));
         }
     }
     expect(changes.slice(0, 12)).toEqual([]);
