@@ -56,14 +56,13 @@ describe('the list of nodes', () => {
     expect(nodes).toMatch(/r\d follower up\n✓ \w+ [A-Z]/);
   });
 
-  test('never cuts the word for a fault', async () => {
+  test('cuts the word for a fault only if a vote needs the room', async () => {
     const feed = await feedAt('run3', 6_000, [
       { atMs: 5_000, request: { type: 'slow-disk', node: nodeId(1), delayMs: 500 } },
     ]);
-    for (const columns of [80, 120])
-      expect(partsOf(press(onPicture(columns), factsOf(feed), '2').state, feed).nodes).toMatch(
-        /a1 acceptor\s+slow disk /,
-      );
+    const listAt = (columns: number) => partsOf(press(onPicture(columns), factsOf(feed), '2').state, feed).nodes;
+    expect(listAt(80)).toMatch(/a1 acceptor ! slow…\nvoted \d+ in 1\.p0/);
+    expect(listAt(160)).toMatch(/a1 acceptor +slow disk voted \d+ in 1\.p0/);
   });
 
   test('scrolls to the selected node', async () => {

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import { labelOf } from '../../../src/paxos/configuration.js';
 import { chartFigures, chartKinds } from './chart-figures.js';
+import { decidedFigures, decidedKind } from './decided.js';
 import { type Figure, type Frame, type Readings, read, rule } from './reading.js';
 import {
   answered,
@@ -114,7 +115,12 @@ const cards: Readings<Requests> = {
 };
 
 const otherKinds = ['badge: word', 'badge: request', 'badge: colour', 'card: state', 'caption: presence', 'log: wait'];
-export const figureKinds = [...[firstRow, secondRow, rates, cards].flatMap(Object.keys), ...otherKinds, ...chartKinds];
+export const figureKinds = [
+  ...[firstRow, secondRow, rates, cards].flatMap(Object.keys),
+  ...otherKinds,
+  decidedKind,
+  ...chartKinds,
+];
 
 /** A smaller screen may leave the rates out. */
 const roomyRowsMin = 48;
@@ -136,6 +142,7 @@ export function figuresOf(frame: Frame): readonly Figure[] {
     ...badgeFigures(frame.badge, truth),
     ...read(rates, nodes.join('\n'), truth),
     ...cardFigures(nodes, truth),
+    ...(isDecree(truth) ? decidedFigures(nodes, frame, truth.preset) : []),
     ...(frame.rows.length < roomyRowsMin ? [] : captionFigures(nodes, truth)),
     ...(frame.showsCharts ? chartFigures(charts, frame) : []),
     ...logFigures(below, frame),

@@ -1,10 +1,14 @@
 /** A painted frame, and the figures that are read off it. */
+import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
+import type { CardPlace } from '../../../src/tui/picture/arrange.js';
 
 export type Frame = {
   /** Without their colours. */
   readonly rows: readonly string[];
   readonly showsCharts: boolean;
+  /** Where the cards stand inside the picture's frame; null if no picture is shown. */
+  readonly cardPlaces: ReadonlyMap<NodeId, CardPlace> | null;
   /** The chip that begins the second row. */
   readonly badge: { readonly text: string; readonly colour: 'green' | 'amber' | 'other' };
   /** The records that the whole screen has taken. */

@@ -90,13 +90,16 @@ describe('the recount shares no code with the program', () => {
   const sharedCodeIn = (source: string): readonly string[] =>
     [...source.matchAll(/^import (?!type |\{ labelOf \})[^;]*'([^']*)';/gm)]
       .map(([, path = '']) => path)
-      .filter((path) => !/^node:|^\.\/(?:recount|recount-table|reading|figures|chart-figures)\.js$/.test(path));
+      .filter((path) => !/^node:|^\.\/(?:recount|recount-table|reading|figures|chart-figures|decided)\.js$/.test(path));
 
-  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures', 'blocked'])('in %s.ts', (name) => {
-    const source = readFileSync(new URL(`${name}.ts`, import.meta.url), 'utf8');
-    expect(sharedCodeIn(source)).toEqual([]);
-    expect(source).not.toContain('/views/');
-  });
+  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures', 'blocked', 'decided'])(
+    'in %s.ts',
+    (name) => {
+      const source = readFileSync(new URL(`${name}.ts`, import.meta.url), 'utf8');
+      expect(sharedCodeIn(source)).toEqual([]);
+      expect(source).not.toContain('/views/');
+    },
+  );
 
   test('and an import from the views would be noticed', () => {
     const path = '../../../src/views/words/figures.js';

@@ -14,6 +14,7 @@ import type { Preset } from '../../../src/schema/preset.js';
 import type { Session } from '../../../src/schema/session.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { createSimulatedSession, type WallClock } from '../../../src/sim/simulated-session.js';
+import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { ScreenCanvas, updatePanes } from '../../../src/tui/panes/live-panes.js';
 import { Root } from '../../../src/tui/root.js';
 import { areChartsShown } from '../../../src/tui/state/state.js';
@@ -227,7 +228,8 @@ export function frameOf(store: Store): Frame {
   const painted = inColour(() => paint(store));
   const rows = painted.map(stripVTControlCharacters);
   const showsCharts = areChartsShown(state);
-  return { rows, showsCharts, badge: badgeIn(painted[1] ?? ''), sorted, atMs: facts.elapsedMs };
+  const cardPlaces = currentLayout(state, facts).picture?.cards ?? null;
+  return { rows, showsCharts, cardPlaces, badge: badgeIn(painted[1] ?? ''), sorted, atMs: facts.elapsedMs };
 }
 
 function badgeIn(row: string): Frame['badge'] {
