@@ -82,7 +82,24 @@ test('PgDn shows the rest of a text that is longer than its frame', async () => 
   const { text, press } = await guided(openLecture('duel', 0, installation), 60, 17);
   expect(text()).toContain('PgDn for more');
   press('page-down');
-  expect(text()).toContain('acceptors?');
+  expect(text()).toMatch(/ 1 of \d+ · PgUp.*acceptors\?/s);
+  press('page-down');
+  expect(text()).toMatch(/─ 2 of \d/);
+});
+
+test.each([
+  ['turns the steps on the picture', '0', [2, 3, 2]],
+  ['turns the steps on the diagram', '5', [2, 3, 2]],
+  ['scrolls the log', '2', [1, 1, 1]],
+  ['scrolls a page', 'i', [1, 1, 1]],
+])("a presenter's remote %s", async (_, view, expected) => {
+  const { store, press } = await guided(openLecture('duel', 1, installation));
+  press(view);
+  const steps = ['page-down', 'page-down', 'page-up'].map((key) => {
+    press(key);
+    return store.state.guide?.index;
+  });
+  expect(steps).toEqual(expected);
 });
 
 test('a short recording opens at its violation, and its diagram leaves out no step', () => {

@@ -10,6 +10,10 @@ import { isDiagramFocused, type KeyEffect, type State, type Transition, transiti
 import { leaveEvidence, showEvidence, stepGuide } from '../state/guide.js';
 import { exitRank, lessonRank, viewerRank } from './footer-keys.js';
 import type { KeySection, Permission } from './key-row.js';
+import { move } from './list-keys.js';
+import { withQuestionFirst } from './quiz-keys.js';
+import { scrollStory } from '../panes/story-pane.js';
+import { hasCursor, topPane } from '../state/view.js';
 
 export const guideKeys: readonly KeySection[] = [
   {
@@ -52,9 +56,25 @@ export const guideKeys: readonly KeySection[] = [
         label: 'go to the previous step',
         effect: (state) => stepGuide(state, -1),
       },
+      { keys: 'page-down', label: 'show the rest of the text, or else go to the next step', effect: turnPage(1) },
+      { keys: 'page-up', label: 'show the start of the text, or else go to the previous step', effect: turnPage(-1) },
     ],
   },
 ];
+
+/** For the two keys that a presenter's remote sends. They still scroll an open page or list. */
+function turnPage(direction: Direction): KeyEffect {
+  const step: KeyEffect = (state) => stepGuide(state, direction);
+  return (state, facts) => {
+    const { guide, overlay, view, diagram } = state;
+    const isLectureDiagram = guide?.isLecture === true && topPane(view) === 'diagram' && diagram.follow;
+    if (overlay !== null || (hasCursor(topPane(view)) && !isLectureDiagram))
+      return move('page', direction)(state, facts);
+    const scrolled = scrollStory(state, facts, direction);
+    if (scrolled !== null && scrolled.guide?.scrolledRows !== (guide?.scrolledRows ?? 0)) return transitionTo(scrolled);
+    return (direction === 1 ? withQuestionFirst(step) : step)(state, facts);
+  };
+}
 
 function stepEvidence(direction: Direction): KeyEffect {
   return (state, facts) => transitionTo(showEvidence(state, facts, (state.evidence?.index ?? 0) + direction));
