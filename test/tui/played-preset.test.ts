@@ -391,10 +391,24 @@ describe('files', () => {
   });
 });
 
-test('a saved demo has its plan, but no captions', async () => {
+test('a saved demo has its plan, but neither its captions nor its lesson', async () => {
   const { preset, enter, save } = await play('adopt');
   await enter(':kill a3');
   const saved = await presetWith((await save()).file, []);
   expect(preset.narration?.captions[0]).toBeDefined();
+  expect(saved.teaches).toMatch(/^This run repeats /);
   expect([saved.narration?.captions, saved.events.length]).toEqual([[], preset.events.length + 1]);
+});
+
+test.each([
+  ['minority', 'H', 'decided', []],
+  ['minority', ':kill a5', 'undecided', []],
+  ['multicast-1-acceptor', 'H', 'learned', ['nodes.acceptors=3', 'values=2', 'faults=[{at: 0s, do: loss 100%}]']],
+])('%s, saved right after %s, expects "%s"', { tags: 'slow' }, async (name, line, outcome, set) => {
+  const { enter, pass, save } = await play(name, { set });
+  await pass(500);
+  await enter(line);
+  const { file } = await save();
+  expect((await presetWith(file, [])).expect.outcome).toBe(outcome);
+  expect((await runFile(file)).outcome).toMatchObject({ state: 'held' });
 });

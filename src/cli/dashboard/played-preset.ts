@@ -11,8 +11,11 @@ import { applyOverrides } from '../../preset/overrides.js';
 import { durationMaxMs } from '../../preset/shapes/quantities.js';
 import { isPlannable, timedFaultsOf } from '../../preset/write-faults.js';
 import { customApp } from '../../protocols/log/core/apps/custom.js';
+import { protocolOf } from '../../protocols/layouts.js';
+import { createMachine } from '../../protocols/machines.js';
 import { loadEndsOf } from '../../schema/planned-requests.js';
 import type { Preset } from '../../schema/preset.js';
+import { runPreset } from '../../sim/seeds/run-seed.js';
 import { ownCommand } from '../../system/own-command.js';
 import type { NewFile } from '../../system/save-place.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
@@ -41,6 +44,7 @@ type PlayedEntries = {
 };
 
 const playedTitleSuffix = ', as played';
+const playedLesson = 'This run repeats the faults and requests that were saved from the dashboard.';
 
 const notSaved = (text: string): Awaited<ReturnType<RunSaver>> => ({ isSaved: false, text });
 
@@ -74,8 +78,9 @@ export async function savePlayedPreset(
 
   const document = parseDocument(read.text);
   writeOverrides(document, changes);
-  // They were written for the run without the user's actions.
+  // These were written for the run without the user's actions.
   document.delete('captions');
+  document.set('teaches', playedLesson);
   if (!document.has('faults')) document.set('faults', document.createNode([]));
   for (const entry of entries) document.addIn(['faults'], document.createNode(entry, { flow: true }));
   const faults = document.get('faults');
@@ -86,6 +91,18 @@ export async function savePlayedPreset(
   document.set('pace', pace);
   if (pace !== 'full' || document.has('headless')) document.set('headless', pace);
   document.set('seed', preset.seed);
+  const settings = [
+    ...changes.filter((each) => !/^\s*(?:faults|captions)\b/.test(each)),
+    `faults=${JSON.stringify(faults)}`,
+  ];
+  if (preset.expect.outcome === 'undecided') {
+    const planned = await loadPreset(name, { presetsFolder, overrides: settings });
+    if (planned.ok && missesOutcome(planned.preset, preset.seed)) {
+      const outcome = protocolOf(preset.configuration) === 'broadcast' ? 'learned' : 'decided';
+      document.setIn(['expect', 'outcome'], outcome);
+      settings.push(`expect.outcome=${outcome}`);
+    }
+  }
 
   const text = document.toString({ lineWidth: 0 });
   if (isProtocolFile(fileName) || recogniseFile(fileName, text).kind !== 'yaml')
@@ -100,10 +117,6 @@ export async function savePlayedPreset(
     const shellCommand = commandOf(file, preset, openedTarget.isSimulated);
     return { isSaved: true, text: `Saved ${count}.${leftOut} Run the file with:`, shellCommand };
   }
-  const settings = [
-    ...changes.filter((each) => !/^\s*(?:faults|captions)\b/.test(each)),
-    `faults=${JSON.stringify(faults)}`,
-  ];
   const words = [name, '--seed', String(preset.seed), '--pace', pace, ...settings.flatMap((each) => ['--set', each])];
   const problem = putInAddress(words);
   const link =
@@ -111,6 +124,15 @@ export async function savePlayedPreset(
       ? "This page's address is now a link that plays the run."
       : `${problem}; run the file in a terminal with "paxos-tui FILE --sim".`;
   return { isSaved: true, text: `${saved.text} ${link}${leftOut}` };
+}
+
+/** The screen waits for this simulation. */
+const trialEventsMax = 50_000;
+
+/** Simulates the preset, since the user may save a repair before it has had its effect. */
+function missesOutcome(preset: Preset, seed: number): boolean {
+  const { outcome } = runPreset({ preset, seed, createMachine, onRecord: () => {}, eventsMax: trialEventsMax });
+  return outcome.state === 'failed';
 }
 
 /** Keeps a relative path to the editor's schema valid in a copy. A download has no known place, and loses that line. */
