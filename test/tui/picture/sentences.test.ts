@@ -137,3 +137,17 @@ test('in the past of a paused simulation, the clock is whole at 80 columns', asy
   const [row] = headerRows(state, factsOf(feed, { ...shown, cluster, kind: 'simulated' }), 2);
   expect(row).toMatch(/event \d+ of \d+ at 0:0\d\.\d{3} \(E: go to the present\)/);
 });
+
+test('a long chosen value stands alone and whole, if the sentence beside it would be cut too', async () => {
+  const rows = rowsOf(await recordsOf('skip-slot', { untilMs: 22_000 }));
+  expect(rows).toContainEqual(expect.stringMatching(/^WAITING 2 requests {2}chosen: message 1 of client \d$/));
+  expect(rows.filter((row) => / {2}.*… · .*…/.test(row))).toEqual([]);
+});
+
+test('a sentence that loses its end keeps its values whole', async () => {
+  const rows = rowsOf(
+    await recordsOf('run', { untilMs: 6_000, overrides: ['clients=[{value: grüner Tee mit Milch}]'] }),
+    50,
+  );
+  expect(rows).toContainEqual(expect.stringMatching(/p0 proposes grüner Tee mit Milch:.*…$/));
+});
