@@ -274,8 +274,9 @@ function meter(row: Meter, room: number): readonly Span[] {
   const dots = meterDots(row, room);
   const count = row.answers.filter(Boolean).length;
   const ballot = count > 0 && row.ballot !== undefined ? ` in ${row.ballot}` : '';
-  const need = count < row.needed ? ` needs ${row.needed}` : '';
-  const notes = ballot === '' ? [need] : [need === '' ? ballot : `${ballot},${need}`, ballot];
+  const missing = row.needed - count;
+  const needs = missing > 0 ? [` needs ${missing} more`, ` ${missing} to go`] : [];
+  const notes = ballot === '' ? needs : [...needs.map((need) => `${ballot},${need}`), ballot];
   return [...dots, span(notes.find((note) => spansWidth(dots) + widthOf(note) <= room) ?? '', 'dim')];
 }
 

@@ -78,3 +78,16 @@ test('a broadcast says "all learned: not yet" until its learners have all values
   await pass(120_000);
   expect(caption()).toContain('✓ all learned');
 });
+
+test('a meter says how many answers are missing', async () => {
+  const requests = [1, 2].map((node) => [1_500, { type: 'kill', node: nodeId(node) }] as const);
+  const facts = factsOf(feedOf(await recordsOf('run3', { untilMs: 3_000, requests })));
+  expect(textOf(paintedOf(facts, 158, 40))).toContain('○ ○ ● needs 1 more');
+  expect(textOf(paintedOf(facts, 98, 40))).toContain('○ ○ ● 1 to go');
+});
+
+test('before the startup election, a card has only its name in its edge', async () => {
+  const records = await recordsOf('adopt', { untilMs: 0 });
+  const facts = factsOf(feedOf(records.filter(({ kind }) => kind !== 'step')));
+  expect(textOf(paintedOf(facts, 78, 14))).toMatch(/╭ a3 ─+╮/);
+});

@@ -17,7 +17,7 @@ test.each([
   const facts = factsOf(feedOf(records));
   expect(facts.cluster.nodes.get(nodeId(id))?.decidedProposal).not.toBeNull();
   const text = textOf(paintedOf(facts, 160, 40));
-  expect(text).not.toContain('needs');
+  expect(text).not.toMatch(/needs|to go/);
   expect(text).toContain(` ${standing} `);
 });
 

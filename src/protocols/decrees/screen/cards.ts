@@ -120,14 +120,16 @@ export function decreePicture(facts: RunFacts): Picture {
   };
 }
 
-/** Until a node has its role, its card shows its part in the ring election. */
 function cardWithElection(node: NodeView, facts: RunFacts, content: CardContent): Card {
-  if (node.hasAssignedRole || node.roles.includes('client') || node.decidedProposal !== null)
-    return cardOf(node, facts, { ...content, decided: decidedSpan(node, facts) });
-  const isElecting = facts.cluster.leader === null && node.passedToken !== null;
-  const word = node.isLeader ? 'elected' : isElecting ? `token ${node.passedToken}` : 'no role';
-  const standing = span(word, node.isLeader ? 'accent' : 'dim');
-  return cardOf(node, facts, { ...content, standing });
+  const standing = electionStanding(node, facts) ?? content.standing ?? null;
+  return cardOf(node, facts, { ...content, standing, decided: decidedSpan(node, facts) });
+}
+
+/** A node's part in the ring election, until it is told its role; null if it plays none. */
+function electionStanding(node: NodeView, { cluster }: RunFacts): Span | null {
+  if (node.hasAssignedRole || node.roles.includes('client') || node.decidedProposal !== null) return null;
+  if (node.isLeader) return span('elected', 'accent');
+  return cluster.leader === null && node.passedToken !== null ? span(`token ${node.passedToken}`, 'dim') : null;
 }
 
 function manyRolesCard(node: NodeView, facts: RunFacts): Card {
@@ -203,6 +205,9 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
     ballot !== null && progress.proposing?.decree === about.decree ? progress.proposing : {};
   const isOfBallot = proposal !== null && ballot !== null && compareBallots(proposal.ballot, ballot) === 0;
   const wasTold = ballotPhase === 'given up' || (ballotPhase === 'chosen' && lacksAnswers(votes));
+  // With a quorum of promises, a proposer that had a value would be in phase 2.
+  const isIdle = ballotPhase === 'preparing' && !lacksAnswers(promises);
+  const standing = isIdle ? span('idle', 'dim') : (phaseStandings[ballotPhase] ?? null);
   return {
     ...proposerCard({
       ballot: ballotText(ballot, facts),
@@ -213,7 +218,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
       timer: waitingRow(node, facts),
     }),
     // A proposer that stops because it was told the decision has neither failed nor counted a quorum.
-    standing: wasTold && node.decidedProposal !== null ? span('done', 'dim') : (phaseStandings[ballotPhase] ?? null),
+    standing: wasTold && node.decidedProposal !== null ? span('done', 'dim') : standing,
   };
 }
 

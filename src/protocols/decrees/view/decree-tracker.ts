@@ -6,6 +6,7 @@ import type { Ballot, Decree, NodeId, Proposal } from '../../../paxos/ballot.js'
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
+import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 
 type VoteTally = {
   readonly phase: 1 | 2;
@@ -13,6 +14,8 @@ type VoteTally = {
   readonly ballot: Ballot;
   /** For each sender, the accepted proposal that its promise reports, or null. */
   readonly acceptedProposalBySender: Map<NodeId, Proposal | null>;
+  /** Whether the node has begun this ballot, and has neither proposed a value in it nor given it up. */
+  isPreparing: boolean;
 };
 
 /**
@@ -25,6 +28,8 @@ const voteTalliesMax = 8;
  * several open decrees, each with one promise and one vote.
  */
 const sentVotesMax = 16;
+
+const phaseChanges: readonly StepEvent['type'][] = ['began-round', 'propose', 'preempted', 'learned'];
 
 export class VoteTracker {
   private readonly tallies = new Map<NodeId, VoteTally[]>();
@@ -41,8 +46,9 @@ export class VoteTracker {
     return fork;
   }
 
-  fold({ node, input }: StepRecord): void {
+  fold({ node, input, effects }: StepRecord): void {
     if (input.type === 'boot') this.tallies.delete(node);
+    for (const effect of effects) this.#foldPhase(node, readEffect(effect));
     if (input.type !== 'message') return;
     const { from, message } = input;
     if (message.type === 'promise') {
@@ -81,10 +87,21 @@ export class VoteTracker {
     return [...(this.#find(node, 2, decree, ballot)?.acceptedProposalBySender.keys() ?? [])];
   }
 
+  isPreparing(node: NodeId, decree: Decree, ballot: Ballot): boolean {
+    return this.#find(node, 1, decree, ballot)?.isPreparing === true;
+  }
+
+  #foldPhase(node: NodeId, event: StepEvent): void {
+    if (!phaseChanges.includes(event.type) || !('decree' in event) || event.decree === null) return;
+    for (const tally of this.tallies.get(node) ?? []) if (tally.decree === event.decree) tally.isPreparing = false;
+    if (event.type === 'began-round')
+      this.#tally(node, 1, event.decree, { round: event.round, node }).isPreparing = true;
+  }
+
   #tally(node: NodeId, phase: 1 | 2, decree: Decree, ballot: Ballot): VoteTally {
     const known = this.#find(node, phase, decree, ballot);
     if (known !== undefined) return known;
-    const tally: VoteTally = { phase, decree, ballot, acceptedProposalBySender: new Map() };
+    const tally: VoteTally = { phase, decree, ballot, acceptedProposalBySender: new Map(), isPreparing: false };
     const tallies = this.tallies.get(node);
     if (tallies === undefined) {
       this.tallies.set(node, [tally]);

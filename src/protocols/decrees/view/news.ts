@@ -47,9 +47,14 @@ export const decreeNews: ProtocolNews = {
 function receivesPhrase({ message }: ChangeOf<'receives'>, telling: Telling): Phrase {
   const [receiver, ...others] = telling.nodes;
   const tally = receiver === undefined || others.length > 0 ? null : tallyOf(receiver, message, telling.run);
-  if (tally === null) return [receivesText(message, telling)];
-  if (tally.count >= tally.needed) return [`${telling.node} receives a late "${nameOf(message)}"`];
-  return [`${receivesText(message, telling)}, and has ${tally.count} of the ${tally.needed} that it needs`];
+  if (receiver === undefined || tally === null) return [receivesText(message, telling)];
+  if (tally.count < tally.needed)
+    return [`${receivesText(message, telling)}, and has ${tally.count} of the ${tally.needed} that it needs`];
+  const { ballot = null, ballotPhase } = telling.run.cluster.nodes.get(receiver) ?? {};
+  const isOfBallot = message.type === 'promise' && ballot !== null && compareBallots(ballot, message.ballot) === 0;
+  return isOfBallot && ballotPhase === 'preparing'
+    ? [`${telling.node} has a quorum of promises, but no value to propose`]
+    : [`${telling.node} receives a late "${nameOf(message)}"`];
 }
 
 /** How many such promises or votes their receiver has, and how many it needs. */
