@@ -13,14 +13,19 @@ function run(plan: string, settings: object = {}, name = 'replicas') {
   const preset = readPreset(name, 'presets', 1, { faults, ...settings });
   const records: TraceRecord[] = [];
   const untilMs = (preset.events.at(-1)?.atMs ?? 0) + 1;
-  const { idleFaults = [] } = runPreset({
+  const { idleFaults = [], outcome } = runPreset({
     preset,
     seed: 1,
     createMachine,
     untilMs,
     onRecord: (each) => records.push(each),
   });
-  return { records, idleFaults, warnings: idleFaultWarnings(idleFaults.filter(({ cause }) => cause === 'plan')) };
+  return {
+    records,
+    outcome,
+    idleFaults,
+    warnings: idleFaultWarnings(idleFaults.filter(({ cause }) => cause === 'plan')),
+  };
 }
 
 describe.each(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
@@ -63,6 +68,15 @@ describe.each(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
 test('a "load off" that nobody wrote is not quoted', () => {
   expect(run('10ms load 1; 20ms restart c3').warnings[0]).toMatch(/^the load's end after the last entry drops /);
   expect(run('1s load 1; 1010ms kill clients').idleFaults).toEqual([]);
+});
+
+test("a broadcast's killed client drops values, and is not told of those that it has sent", () => {
+  expect(run('1ms kill c1', {}, 'multicast').warnings).toEqual([
+    expect.stringContaining("drops 20 of c1's 100 values"),
+  ]);
+  expect(run('0s cut c1; 300ms kill c1', { trace: 'counters' }, 'multicast').outcome.text).toMatch(
+    /told that 100 of 180 /,
+  );
 });
 
 test('a load keeps a replica from joining', () => {
@@ -119,7 +133,9 @@ test.each([
 });
 
 test('the log has the same warnings, also in its forks', () => {
-  const { records, warnings } = run('100ms load 1 c3; 110ms restart c3; 120ms kill leader; 130ms restart leader');
+  const { records, warnings } = run(
+    '100ms load 1 c3; 110ms propose get B; 110ms restart c3; 120ms kill leader; 130ms restart leader',
+  );
   let log = createEventLog(10_000);
   for (const record of records) {
     const fork = log.fork();
@@ -127,7 +143,7 @@ test('the log has the same warnings, also in its forks', () => {
     log = fork;
     log.fold(record);
   }
-  expect(warnings).toHaveLength(3);
+  expect(warnings).toHaveLength(4);
   expect(log.lines.map(({ text }) => text)).toEqual(expect.arrayContaining([...warnings]));
 });
 

@@ -3,7 +3,7 @@ import { getOrAdd } from '../../collections/update.js';
 import { loadCommandText } from '../../faults/grammar/load-command.js';
 import { timedCommandOf } from '../../faults/grammar/timed-command.js';
 import type { NodeId } from '../../paxos/ballot.js';
-import { labelOf } from '../../paxos/configuration.js';
+import { labelOf, usesMulticast } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import { isProposal } from '../../schema/planned-requests.js';
 import type { Preset, TimedEvent } from '../../schema/preset.js';
@@ -119,7 +119,7 @@ function proposalWarnings(dropped: readonly TimedEvent[], { configuration, trace
 function droppedText(dropped: DroppedCommands, layout: ClusterLayout): string {
   const { causes, plannedCount, count, isExact, commands } = dropped;
   const client = labelOf(layout, dropped.client);
-  const noun = layout.log === undefined ? 'value' : 'command';
+  const noun = usesMulticast(layout) ? 'value' : 'command';
   const list = commands.length === 0 ? '' : `: ${firstFewText(commands, (each) => `"${shortOperation(each)}"`)}`;
   const amount = `${isExact ? '' : 'up to '}${formatThousands(count)}`;
   const share = `${amount} of ${client}'s ${formatThousands(plannedCount)} ${noun}s`;
