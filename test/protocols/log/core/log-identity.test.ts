@@ -104,8 +104,8 @@ describe('a replica that was started by hand', () => {
         .sent('join-reply')[0]
         ?.message.configurations.map(({ number }) => number);
     expect(numbersTold(stand)).toEqual([0, 1]);
-    const last = stand.written.findLastIndex(({ type }) => type === 'checkpoint');
-    const again = new ReplicaStand(two, stand.written.slice(last), { joiners: [four], window: 1 }, true);
+    expect(stand.written[0]?.type).toBe('log-snapshot');
+    const again = new ReplicaStand(two, stand.written, { joiners: [four], window: 1 }, true);
     expect(numbersTold(again)).toEqual([0, 1]);
   });
 });

@@ -1,6 +1,12 @@
 /** Runs one replica of a cluster whose members are 1, 2 and 3, with known disks. The test plays all other nodes. */
 import { type Ballot, decreeNumber, type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
-import type { Effect, Input, LogTimer, PersistRecord } from '../../../../src/paxos/effect.js';
+import {
+  diskWriteOf,
+  type Effect,
+  type Input,
+  type LogTimer,
+  type PersistRecord,
+} from '../../../../src/paxos/effect.js';
 import type { Machine } from '../../../../src/paxos/machine-options.js';
 import type { LogMessage, Message, MessageType } from '../../../../src/paxos/message.js';
 import { formatCommand } from '../../../../src/paxos/encoding/command.js';
@@ -46,8 +52,8 @@ export class ReplicaStand {
   readonly #machine: Machine;
   /** The effects of the last input, including those of the messages that this node sent to itself. */
   effects: Effect[] = [];
-  /** All persisted records, as a restart would recover them. */
-  readonly written: PersistRecord[];
+  /** The records that a restart would recover. A checkpoint replaces all earlier ones. */
+  written: readonly PersistRecord[];
 
   constructor(
     self: NodeId,
@@ -123,7 +129,7 @@ export class ReplicaStand {
       const effects = this.#machine.step(next);
       this.effects.push(...effects);
       for (const effect of effects) {
-        if (effect.type === 'persist') this.written.push(effect.record);
+        if (effect.type === 'persist') this.written = diskWriteOf([...this.written, effect.record]).records;
         if (effect.type === 'set-timer') this.#timers.set(effect.timer.type, effect.timer as LogTimer);
         if (effect.type === 'send' && effect.to.includes(this.self)) {
           inputs.push({ type: 'message', from: this.self, message: effect.message });
