@@ -22,7 +22,7 @@ import { type RunMode, runPreset, seedRunners } from '../../src/sim/seeds/run-se
 import { runSeed } from '../../src/sim/seeds/seeds.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { presetChanged, presetNamed, presetsFolder } from '../sim/judged.js';
-import { isLong } from '../seeds.js';
+import { isLong, testSeeds } from '../seeds.js';
 import { isBroadcastBug } from '../sim/gallery/exhibit-preset.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'same-verdict-'));
@@ -147,5 +147,5 @@ test.each(isLong ? allBrokenVersions.map(({ name }) => name) : [])('%s, in every
   const name = presetNameOf(bug);
   const preset = withBugs(await presetNamed(name), [bug]);
   for (const mode of name === 'duel' ? (['plain', 'swarm'] as const) : (['plain', 'swarm', 'strokes'] as const))
-    for (let seed = 1; seed <= 5; seed++) await judgeEveryWay(preset, mode, seed);
+    for (const seed of testSeeds(5)) await judgeEveryWay(preset, mode, seed);
 });

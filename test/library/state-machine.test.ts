@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/library.js';
 import type { StateMachine } from '../../src/library/paxos-tui.js';
+import { testSeeds } from '../seeds.js';
 
 const counter: StateMachine<{ count: number }> = {
   create: () => ({ count: 0 }),
@@ -19,7 +20,7 @@ test('replicas run a custom state machine, and keep its state across crashes and
     ...['add 1', 'add 2'],
     ...[expect.stringMatching(/^get [12]$/), 'get 2'],
   ]);
-  for (let seed = 0; seed < 20; seed++) {
+  for (const seed of testSeeds(20, 0)) {
     const { verdict, expectation } = simulate({ app: counter, seed, faults: 'random' });
     expect({ seed, text: verdict.text }).toEqual({ seed, text: 'no property was violated' });
     expect({ seed, ...expectation }).toMatchObject({ seed, holds: true });

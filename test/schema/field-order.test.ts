@@ -13,6 +13,7 @@ import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/wire/disk-r
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed, verdictAlone } from '../sim/judged.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 
 const header = {
   cluster: unknownDiskId,
@@ -54,9 +55,9 @@ test.each([
         compare(`${effect.record.type} on disk`, effect.record, recordThroughBytes(effect.record));
     }
   };
-  for (const seed of [1, 2, 901]) {
+  for (const seed of testSeeds([1, 2, 901])) {
     runWithRandomFaults({ preset, seed, createMachine, onRecord: compareAll }, verdictAlone);
   }
   expect([...reordered]).toEqual([]);
-  expect(types.size).toBeGreaterThanOrEqual(typesMin);
+  if (!isFuzzing) expect(types.size).toBeGreaterThanOrEqual(typesMin);
 });

@@ -13,6 +13,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { TraceScript } from '../checker/trace-script.js';
+import { isFuzzing, testSeeds } from '../seeds.js';
 import { anyMessage, anyPersist } from './arbitraries.js';
 
 const slot = decreeNumber(4);
@@ -64,10 +65,10 @@ test('every record of a simulated run is parsed unchanged', { tags: 'slow' }, as
   const loaded = await loadPreset('run2', { presetsFolder, overrides: [] });
   if (!loaded.ok) throw new Error(loaded.reason);
   const records: TraceRecord[] = [];
-  for (let seed = 1; seed <= 5; seed++) {
+  for (const seed of testSeeds(5)) {
     runSingleDecreeSchedule({ preset: loaded.preset, seed, createMachine, onRecord: (record) => records.push(record) });
   }
-  expect(new Set(records.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(6);
+  if (!isFuzzing) expect(new Set(records.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(6);
   for (const record of records) {
     expect(parseTraceRecord(JSON.parse(recordingLine(record)))).toEqual({ ok: true, record });
   }

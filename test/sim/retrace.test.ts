@@ -8,6 +8,7 @@ import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { retrace } from './retraced.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { testSeeds } from '../seeds.js';
 import { presetNamed } from './judged.js';
 
 async function recorded(seed: number, machine: (options: MachineOptions) => Machine): Promise<TraceRecord[]> {
@@ -32,7 +33,7 @@ describe('a trace', () => {
   test('of the correct code, under random faults, is replayed with the same effects in every step', {
     tags: 'slow',
   }, async () => {
-    for (const seed of [1, 2, 3, 4, 5]) {
+    for (const seed of testSeeds(5)) {
       const records = await recorded(seed, createMachine);
       const steps = records.filter(({ kind }) => kind === 'step').length;
       // A round trip through JSON, as for the records of a recording.

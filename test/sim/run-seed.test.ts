@@ -12,6 +12,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { addReports, emptyReport, runSeed } from '../../src/sim/seeds/seeds.js';
 import { hashRandomRun, runJudgedWalk, runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { testSeeds } from '../seeds.js';
 import { presetChanged, presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');
@@ -88,7 +89,7 @@ describe('a seed', () => {
 
   test('gives the same trace whether or not messages are encoded as bytes', async () => {
     for (const preset of await Promise.all(['run', 'run2', 'run3', 'duel'].map(presetNamed))) {
-      for (let seed = 1; seed <= 2; seed++) {
+      for (const seed of testSeeds(2)) {
         const { hash } = runWithRandomFaults({ preset, seed, createMachine, onRecord: ignore });
         expect({ preset: preset.name, seed, hash: hashRandomRun({ preset, seed, createMachine }) }).toEqual({
           preset: preset.name,

@@ -9,6 +9,7 @@ import type { DeliveryFaultRecord, TraceRecord } from '../../src/schema/trace.js
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
 import { createMessagesView } from '../../src/views/trace/messages.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
+import { testSeeds } from '../seeds.js';
 import { presetNamed } from './judged.js';
 
 /** The nodes of run3 are p0, a1 to a3, l4, and c5 to c8. */
@@ -129,7 +130,7 @@ describe('held messages', () => {
 
 describe('a lying disk, which confirms writes that a crash loses', () => {
   test('violates nothing without a crash, in any of twenty runs', () => {
-    for (let seed = 1; seed <= 20; seed++) {
+    for (const seed of testSeeds(20)) {
       const { world, records, isDecided } = start(seed);
       for (const node of [1, 2, 3]) world.act({ type: 'disk-lies', node: at(node), lies: true });
       expect(world.runUntil(isDecided, anyTime)).toBe(true);

@@ -8,6 +8,7 @@ import type { NodeAction, Preset } from '../../src/schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../src/schema/trace.js';
 import { runSingleDecreeSchedule } from '../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace, type World } from '../../src/sim/world/world.js';
+import { testSeeds } from '../seeds.js';
 import { presetNamed } from './judged.js';
 
 const run3 = await presetNamed('run3');
@@ -50,8 +51,8 @@ function traceHash(preset: Preset, seed: number): number {
 
 describe('determinism', () => {
   test('the trace depends on the seed of the run, and not on the seed in the preset', { tags: 'slow' }, () => {
-    const hashes = [1, 2, 3, 4, 5].map((seed) => traceHash(run3, seed));
-    expect([1, 2, 3, 4, 5].map((seed) => traceHash({ ...run3, seed: run3.seed + 1 }, seed))).toEqual(hashes);
+    const hashes = testSeeds(5).map((seed) => traceHash(run3, seed));
+    expect(testSeeds(5).map((seed) => traceHash({ ...run3, seed: run3.seed + 1 }, seed))).toEqual(hashes);
     expect(new Set(hashes).size).toBe(5);
   });
 });

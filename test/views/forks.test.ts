@@ -10,6 +10,7 @@ import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { createMessagesView } from '../../src/views/trace/messages.js';
 import { verdictAlone } from '../sim/judged.js';
+import { testSeeds } from '../seeds.js';
 
 /** The number of records that a fork processes before the next fork is taken. */
 const stretch = 29;
@@ -39,7 +40,7 @@ test.each([
   ['run3 without values', silentRun3],
 ])('a fork matches its original in %s with random faults', async (_, load) => {
   const preset = await load();
-  for (const seed of [1, 2]) {
+  for (const seed of testSeeds(2)) {
     const whole = {
       obstacles: new BlockedReason(),
       log: createEventLog(linesMax),

@@ -2,9 +2,10 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { createService } from '../../../src/guests/clients/services.js';
+import { testSeeds } from '../../seeds.js';
 
 test('seq-kv shows no reader an older state than before, however many writes a key had', () => {
-  for (let seed = 1; seed <= 200; seed++) {
+  for (const seed of testSeeds(200)) {
     const ask = createService('seq-kv', seededRandom(seed));
     const write = (key: string, value: number) => ask({ type: 'write', key, value }, 'writer');
     for (let value = 0; value < 100; value++) {
@@ -44,7 +45,7 @@ test('lww-kv converges to the latest write of a key, whichever copy received it'
     const read = Array.from({ length: 200 }, () => ask({ type: 'read', key: 'a' }, 'n0').value);
     return read.slice(100).every((value) => value === 19);
   };
-  expect(Array.from({ length: 50 }, (_, seed) => isSettled(seed))).toEqual(Array.from({ length: 50 }, () => true));
+  expect(testSeeds(50, 0).filter((seed) => !isSettled(seed))).toEqual([]);
 });
 
 test('lin-tso never gives a number twice', () => {

@@ -11,6 +11,7 @@ import twoPhaseCommit from '../../../examples/two-phase-commit.mjs';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
 import { runHere } from '../../cli/run-here.js';
+import { testSeeds } from '../../seeds.js';
 import allLearn from './paxos-all-learn.mjs';
 
 function changedRaft(right: string, wrong: string): string {
@@ -28,7 +29,7 @@ test.each<[string, Protocol]>([
   ['Raft', raft],
   ['two-phase commit', twoPhaseCommit],
 ])('%s is safe, and reaches its goal after faults that end', { tags: 'slow' }, (_name, protocol) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of testSeeds(10)) {
     const { verdict, expectation } = simulate({ protocol, seed, faults: 'random' });
     expect([seed, verdict.violations, verdict.holds, expectation.holds]).toEqual([seed, [], true, true]);
   }

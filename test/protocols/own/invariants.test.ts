@@ -3,6 +3,7 @@ import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
 import type { Fault, Protocol, ProtocolEffect, SeenNode } from '../../../src/library/paxos-tui.js';
+import { testSeeds } from '../../seeds.js';
 
 type Keeper = { has: boolean; isAcked: boolean; start(): [] };
 
@@ -119,7 +120,7 @@ const flags = (raisedAtMs: readonly number[]): Protocol<Flagged> => ({
 const evidenceOf = (protocol: Protocol<Flagged>, seed: number, faults: Fault[] = []): readonly string[] =>
   simulate({ protocol, seed, faults }).verdict.violations.flatMap(({ evidence }) => evidence.map(({ text }) => text));
 
-test.each([1, 2, 3, 4])('seed %i blames the step that breaks an invariant, also while a disk is written', (seed) => {
+test.each(testSeeds(4))('seed %i blames the step that breaks an invariant, also while a disk is written', (seed) => {
   const blamed = (node: string): string =>
     `culprit ${node} took the step that caused this violation; its state: isUp=true`;
   expect(evidenceOf(flags([10]), seed)[0]).toBe(blamed('n0'));

@@ -13,6 +13,7 @@ import { runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { decisionText, stateText } from '../../../src/protocols/own/core/user-values.js';
 import { runHere } from '../../cli/run-here.js';
+import { testSeeds } from '../../seeds.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -169,7 +170,7 @@ const sequencer = {
 } satisfies Protocol<Omit<ProtocolNode, 'describe'> & { describe(): { length: number } }>;
 
 test('requests are answered in order and the goal is reached, under any faults that end', () => {
-  for (let seed = 1; seed <= 20; seed++) {
+  for (const seed of testSeeds(20)) {
     const { verdict, expectation, answers, states } = simulate({ protocol: sequencer, seed, faults: 'random' });
     expect([seed, verdict.holds, expectation.holds]).toEqual([seed, true, true]);
     expect(answers).toEqual(

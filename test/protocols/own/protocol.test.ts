@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
 import type { Protocol, ProtocolEffect, ProtocolNode } from '../../../src/library/paxos-tui.js';
+import { testSeeds } from '../../seeds.js';
 
 type Vote = { readonly type: 'vote'; readonly value: number };
 
@@ -52,7 +53,7 @@ test('nodes decide the same under every fault, and one seed gives one run', { ta
   });
   rmSync(folder, { recursive: true });
   expect(recordings[0]).toBe(recordings[1]);
-  for (let seed = 0; seed < 100; seed++)
+  for (const seed of testSeeds(100, 0))
     expect(simulate({ protocol: voting(3), seed, faults: 'random' }).verdict.holds).toBe(true);
 });
 

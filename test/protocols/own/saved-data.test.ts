@@ -9,6 +9,7 @@ import { diskWriteOf, type PersistRecord } from '../../../src/paxos/effect.js';
 import { SavedData, wholeSave, writtenText } from '../../../src/protocols/own/core/saved-data.js';
 import { changeBetween, textAfter } from '../../../src/protocols/own/core/text-change.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../../../src/schema/wire/disk-records.js';
+import { testSeeds } from '../../seeds.js';
 
 const entries = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => ({ term: 1, id: from + index, command: 'put a 1' }));
@@ -27,7 +28,7 @@ test.each<[string, object]>([
   expect(JSON.stringify(change).length).toBeLessThan(300);
 });
 
-test.each([1, 2, 3, 4, 5])(
+test.each(testSeeds(5))(
   'seed %i: after any saves and restarts, the disk gives back the last save',
   { tags: 'slow' },
   (seed) => {

@@ -16,7 +16,7 @@ import { firstDifference, isFailure, runInMode, shrinkFailure } from '../../../s
 import { finishShrinking } from '../../../src/protocols/own/lab/shrink.js';
 import { requireUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
-import { isLong, testSeed } from '../../seeds.js';
+import { isFuzzing, isLong, testSeed, testSeeds } from '../../seeds.js';
 import { type RaftBug, writeBrokenRaft } from './broken-raft.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
@@ -104,8 +104,8 @@ test('in a walk, timers fire late, but never early or out of order', () => {
     },
     invariants: { 'timers are honest': (nodes) => nodes.every(({ isWrong }) => !isWrong) },
   };
-  for (const seed of upTo(10)) expect(walkProtocol(setupOf(clocks, seed)).verdict.state).toBe('holds');
-  expect(lateMs).toBeGreaterThan(500);
+  for (const seed of testSeeds(10)) expect(walkProtocol(setupOf(clocks, seed)).verdict.state).toBe('holds');
+  if (!isFuzzing) expect(lateMs).toBeGreaterThan(500);
 });
 
 /** Node 0 greets node 1, which is its goal. With `retryMs`, it does so again and again. */

@@ -11,6 +11,7 @@ import { latenessMaxMs } from '../../../src/views/charts/recent-events.js';
 import type { Series } from '../../../src/views/charts/series.js';
 import { formatDuration, formatRate } from '../../../src/views/words/figures.js';
 import { load, recordsOf } from '../../tui/picture/runs.js';
+import { testSeeds } from '../../seeds.js';
 import {
   cellsOf,
   chartsAt,
@@ -317,7 +318,7 @@ function arrivingLate(records: readonly TraceRecord[], seed: number): readonly T
   return arrivals.sort((one, other) => one.atMs - other.atMs).map(({ record }) => record);
 }
 
-describe.each([1, 2, 3])('with seed %i', (seed) => {
+describe.each(testSeeds(3))('with seed %i', (seed) => {
   const options = seed === 1 ? {} : { tags: 'slow' as const };
   test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
     'the table of %s is that of its records, in whatever order they arrive',
@@ -327,7 +328,7 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
       if (run?.kind !== 'run') expect.fail('no run');
       const { configuration } = run.preset;
       const node = allNodes(configuration).find((each) => !configuration.clients.includes(each)) ?? nodeId(0);
-      const killMs = 25_000 + 1_500 * seed;
+      const killMs = 25_000 + 1_500 * (seed % 4);
       const propose = { type: 'propose', value: 'late', proposer: null, client: null } as const;
       const records = await recordsOf(name, {
         seed,

@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../../src/faults/settings.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';
+import { testSeeds } from '../../../seeds.js';
 import { client, learner, proposer, runFor, runToLearned, startCluster } from './broadcast-cluster.js';
 
 const both = [learner(1), learner(2)];
@@ -34,7 +35,7 @@ describe('a bad network', () => {
     expect(runToLearned(cluster, both, 200_000)).toBeLessThan(16 * delayMs);
   });
 
-  test.each([1, 2, 3, 4])(
+  test.each(testSeeds(4))(
     'values are learned if one direction between client and leader is cut: seed %i',
     { tags: 'slow' },
     (seed) => {
@@ -52,7 +53,7 @@ describe('a bad network', () => {
   );
 
   test('every disk takes up to five seconds to write', () => {
-    for (let seed = 1; seed <= 3; seed++) {
+    for (const seed of testSeeds(3)) {
       runToLearned(startCluster({ seed, storage: 'disk', syncMaxMs: 5_000 }), both, 100_000);
     }
   });

@@ -4,10 +4,11 @@
  */
 // @module-tag slow
 import { expect, test } from 'vitest';
+import { testSeeds } from '../../../seeds.js';
 import { learner, runFor, runToLearned, startCluster } from './broadcast-cluster.js';
 import { strays, straysOf } from './strays.js';
 
-test.each([1, 2, 3, 4, 5, 6])('datagrams of an earlier run change nothing (seed %d)', (seed) => {
+test.each(testSeeds(6))('datagrams of an earlier run change nothing (seed %d)', (seed) => {
   const cluster = startCluster({ seed, count: 60, afterMs: 300, log: { window: 4 } });
   strays(cluster, straysOf(seed), seed);
   runToLearned(cluster, [learner(1), learner(2)]);

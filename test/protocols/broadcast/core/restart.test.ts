@@ -15,6 +15,7 @@ import {
   recoverAcceptor,
 } from '../../../../src/protocols/broadcast/core/acceptor.js';
 import { dumpAcceptorState } from '../../../../src/protocols/broadcast/core/state-dump.js';
+import { testSeeds } from '../../../seeds.js';
 import { Stage } from './stage.js';
 
 const [self, peer, proposer] = [nodeInGroup('acceptors', 1), nodeInGroup('acceptors', 2), nodeInGroup('proposers', 1)];
@@ -51,7 +52,7 @@ const durablePartOf = (acceptor: Acceptor) => {
 };
 
 test('whatever an acceptor has reported, it restores from its disk and from its dump', () => {
-  for (let seed = 1; seed <= 300; seed++) {
+  for (const seed of testSeeds(300)) {
     const random = seededRandom(seed);
     const [acceptor, effects]: [Acceptor, Effect[]] = [fresh(), []];
     considerConfiguration(acceptor, proposer, configurationOf(0), true, effects);

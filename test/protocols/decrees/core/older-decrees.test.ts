@@ -9,6 +9,7 @@ import type { Input, Timer } from '../../../../src/paxos/effect.js';
 import type { Machine } from '../../../../src/paxos/machine-options.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import type { Message } from '../../../../src/paxos/message.js';
+import { testSeeds } from '../../../seeds.js';
 
 const proposers = [nodeId(0), nodeId(1)] as const;
 const acceptors = [2, 3, 4].map(nodeId);
@@ -87,7 +88,7 @@ function leaveBehind(seed: number): Bench {
 
 test('an old decree that was abandoned at any point is decided once a client requests it', () => {
   let undecided = 0;
-  for (let seed = 1; seed <= 500; seed++) {
+  for (const seed of testSeeds(500)) {
     const bench = leaveBehind(seed);
     expect(bench.said, `seed ${seed}: nobody asks, and somebody speaks`).toEqual([]);
     if (bench.decided.size > 0) continue;

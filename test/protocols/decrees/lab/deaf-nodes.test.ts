@@ -11,13 +11,14 @@ import { createMachine } from '../../../../src/protocols/machines.js';
 import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
 import { pick } from '../../../../src/sim/schedules/faults.js';
 import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
+import { testSeeds } from '../../../seeds.js';
 
 /** Time limit of an election, in virtual time. Skipping a silent neighbour takes half a second or more. */
 const patienceMs = 6_000;
 
 test('a ring election finishes although one node receives no messages', () => {
   const late: string[] = [];
-  for (let seed = 1; seed <= 30; seed++) {
+  for (const seed of testSeeds(30)) {
     const random = seededRandom(seed);
     const seats = { proposers: 2, acceptors: pick(random, [3, 5]), learners: pick(random, [2, 8]), clients: 1 };
     const preset = clusterPreset(layoutWithSeparateRoles(seats), 'disk', [], []);
@@ -46,7 +47,7 @@ test('a ring election finishes although one node receives no messages', () => {
 
 test('a ring election finishes although its token takes long to go round', () => {
   const late: string[] = [];
-  for (let seed = 1; seed <= 12; seed++) {
+  for (const seed of testSeeds(12)) {
     const delayMs = pick(seededRandom(seed), [300, 500, 800]);
     const preset = clusterPreset(
       layoutWithSeparateRoles({ proposers: 3, acceptors: 5, learners: 5, clients: 1 }),

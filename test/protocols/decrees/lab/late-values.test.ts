@@ -14,6 +14,7 @@ import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { clusterPreset } from '../../../../src/sim/scenario/cluster.js';
 import { runSingleDecreeSchedule } from '../../../../src/protocols/decrees/lab/schedule.js';
 import { createWorld, loopbackPace } from '../../../../src/sim/world/world.js';
+import { testSeeds } from '../../../seeds.js';
 
 const cluster = clusterPreset(
   layoutWithSeparateRoles({ proposers: 2, acceptors: 3, learners: 1, clients: 1 }),
@@ -40,7 +41,7 @@ const profile: SingleDecreeFaultProfile = {
 
 test('a value that is chosen late is learned, even after earlier queries found no decision', { tags: 'slow' }, () => {
   const ignorant: number[] = [];
-  for (let seed = 1; seed <= 60; seed++) {
+  for (const seed of testSeeds(60)) {
     const { mustFinish, unfinishedWork } = runSingleDecreeSchedule({
       preset,
       seed,
@@ -54,7 +55,7 @@ test('a value that is chosen late is learned, even after earlier queries found n
 });
 
 test('a value that is chosen after up to an hour without requests is learned within a minute', () => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of testSeeds(8)) {
     const random = seededRandom(seed);
     const afterMs = random.between(60_000, 3_600_000);
     const late = {

@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import { PrefixMaxima } from '../../../../src/protocols/log/check/prefix-maxima.js';
+import { testSeeds } from '../../../seeds.js';
 
-test.each([1, 2, 3, 4, 5])('awaited keys get the exact maximum, and others its bounds (seed %i)', (seed) => {
+test.each(testSeeds(5))('awaited keys get the exact maximum, and others its bounds (seed %i)', (seed) => {
   const random = seededRandom(seed);
   const below = (limit: number): number => random.between(0, limit - 1);
   const awaited: number[] = [];

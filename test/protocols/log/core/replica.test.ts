@@ -19,7 +19,7 @@ test('three replicas elect one leader, answer all operations, and apply the same
   expect(adopted.filter(({ type }) => type === 'adopted')).toHaveLength(1);
 });
 
-test.each([1, 2, 3, 4, 5])(
+test.each(testSeeds(5))(
   'a leader that is killed under load is replaced within two seconds (seed %i)',
   { tags: 'slow' },
   (seed) => {

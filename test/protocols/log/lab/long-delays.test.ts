@@ -118,9 +118,9 @@ test.each<[string, Path, number]>([
   ['prepares', { types: ['slot-prepare'] }, 15_000],
   ['heartbeats and all else', {}, 15_000],
 ])('a dead leader is replaced within 5 s, although its delayed %s still arrive (%j, %i ms)', (_, path, delayMs) => {
-  for (const seed of [1, 2]) {
+  for (const seed of testSeeds(2)) {
     const rules = delay(path, delayMs);
-    const { world, seen, run, ask } = watchCluster(createMachine, { seed, rules, replicas: 1 + 2 * seed });
+    const { world, seen, run, ask } = watchCluster(createMachine, { seed, rules, replicas: seed % 2 === 1 ? 3 : 5 });
     ask('put a 1');
     world.setRules([]);
     run(1000);
@@ -147,7 +147,7 @@ test.each([1, 2, 3, 4, 5, 6])('a leader that loses most replies is not taken for
   expect(seen.leaders.at(-1)).not.toBe(first);
 });
 
-test.each([1, 2, 3, 4])('an election ends even if promises take 38 seconds (seed %i)', (seed) => {
+test.each(testSeeds(4))('an election ends even if promises take 38 seconds (seed %i)', (seed) => {
   const { ask } = watchCluster(createMachine, { seed, rules: delay({ types: ['slot-promise'] }, 38_000) });
   expect(ask('put a 1')).toBeLessThan(6 * 38_000);
 });
@@ -162,7 +162,7 @@ test('leadership settles if the delay of heartbeat replies varies from 0 to 10 s
   expect(seen.leaders).toHaveLength(length);
 });
 
-test.each([1, 2, 3])('a member is added although heartbeats overtake each other (seed %i)', (seed) => {
+test.each(testSeeds(3))('a member is added although heartbeats overtake each other (seed %i)', (seed) => {
   const { world, run, ask } = watchCluster(createMachine, {
     seed,
     replicas: 5,
@@ -240,7 +240,7 @@ test('slow votes do not keep a leader in office that receives nothing at all', (
 });
 
 test('a stream of new long requests does not put off the failover', () => {
-  for (let seed = 1; seed <= 9; seed++) {
+  for (const seed of testSeeds(9)) {
     const { world, seen, run, ask } = watchCluster(createMachine, { seed });
     ask('put a 1');
     world.act({ type: 'kill', node: first });

@@ -41,7 +41,7 @@ test.each([60, 150, 400])(
 test('the only replica that reaches all others leads, although a phase-1 quorum is a single member', {
   tags: 'slow',
 }, () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of testSeeds(10)) {
     const log = { quorums: { phase1: 1, phase2: 3 } };
     const cluster = startCluster({ lanes: [appends(1, 2)], log, seed });
     const { world } = cluster;

@@ -15,6 +15,7 @@ import type { RunFacts } from '../../../../src/tui/state/facts.js';
 import { createClusterView } from '../../../../src/views/cluster/cluster-view.js';
 import { appends, type Cluster, runToAnswers, startCluster } from '../lab/log-cluster.js';
 import { logNodeTable } from '../../../../src/protocols/log/view/cells.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
 const replicas = [1, 2, 3, 4, 5].map(nodeId);
 const turns = 40;
@@ -72,7 +73,7 @@ function roleOf(open: ReadonlyMap<NodeId, Open>, top: number, node: NodeId): 'me
   return begun.some(holds) ? 'removed' : 'joining';
 }
 
-test.each([1, 3, 4])('the node table matches the replicas during membership changes (seed %i)', (seed) => {
+test.each(testSeeds([1, 3, 4]))('the node table matches the replicas during membership changes (seed %i)', (seed) => {
   const its = openMachines();
   const cluster = startCluster({
     lanes: [appends(2, 400)],
@@ -143,5 +144,5 @@ test.each([1, 3, 4])('the node table matches the replicas during membership chan
       seen.add(isSlot ? (lag === 0 ? 'level' : 'behind') : role);
     }
   }
-  expect([...seen].sort()).toEqual(expect.arrayContaining(['behind', 'level', 'removed']));
+  if (!isFuzzing) expect([...seen].sort()).toEqual(expect.arrayContaining(['behind', 'level', 'removed']));
 });
