@@ -74,6 +74,12 @@ test.each<[string, boolean, readonly Move[]]>([
   expect(acceptor.slots.get(zero)?.isDecided).toBe(isDecided);
 });
 
+test('the same value in a higher ballot is a new vote', () => {
+  const acceptor = newAcceptor();
+  for (const move of [prepare(1), accept(1, 0), prepare(3), accept(3, 0)]) move(acceptor);
+  expect(acceptor.slots.get(zero)?.ballot).toEqual(ballotOf(3));
+});
+
 test('an acceptor promises a ballot only to its owner', () => {
   const answerTo = (from: typeof proposer): readonly Effect[] => {
     const effects: Effect[] = [];

@@ -21,6 +21,14 @@ describe('a bad network', () => {
     expect(runToLearned(cluster, both)).toBeLessThan(5_000);
   });
 
+  test('the only proposer campaigns again after its campaign has timed out', () => {
+    const rules = [{ ...noFault, types: ['slot-prepare' as const], lossRatio: 1 }];
+    const cluster = startCluster({ proposers: 1, count: 1, rules });
+    runFor(cluster, 5_000);
+    cluster.world.setRules([]);
+    runToLearned(cluster, both, 20_000);
+  });
+
   test("a leader is elected even if replies take longer than the proposer's timeout", () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = startCluster({ seed, rules: [{ ...noFault, lossRatio: 0.1, delayMaxMs: 700 }] });

@@ -56,24 +56,18 @@ test('whatever an acceptor has reported, it restores from its disk and from its 
     const random = seededRandom(seed);
     const [acceptor, effects]: [Acceptor, Effect[]] = [fresh(), []];
     considerConfiguration(acceptor, proposer, configurationOf(0), true, effects);
-    for (let left = random.between(1, 10); left > 0; left--) {
-      const ballot = { round: random.between(1, 2), node: proposer };
+    for (let left = random.between(1, 20); left > 0; left--) {
+      const node = nodeInGroup('proposers', random.between(1, 2));
+      const ballot = { round: random.between(1, 2), node };
       const first = decreeNumber(random.between(0, 3));
       const values = [`v${first}`, `v${first + 1}`].slice(0, random.between(1, 2));
       const proposals = values.map((value) => ({ ballot, value }));
       const configuration = configurationOf(random.between(0, 2));
       const moves = [
         () => considerConfiguration(acceptor, proposer, configuration, false, effects),
+        () => handlePrepare(acceptor, node, 'p', { type: 'slot-prepare', ballot, from: first, configuration }, effects),
         () =>
-          handlePrepare(acceptor, proposer, 'p', { type: 'slot-prepare', ballot, from: first, configuration }, effects),
-        () =>
-          handleAccept(
-            acceptor,
-            proposer,
-            'p',
-            { type: 'slot-accept', ballot, first, values, decided: first },
-            effects,
-          ),
+          handleAccept(acceptor, node, 'p', { type: 'slot-accept', ballot, first, values, decided: first }, effects),
         () => handleHeartbeat(acceptor, 'p', { type: 'heartbeat', ballot, nonce: 1, decided: first }, effects),
         () =>
           handleDecisions(

@@ -84,6 +84,14 @@ describe('an accept', () => {
     expect(stand.of('persist')).toEqual([]);
   });
 
+  test('with the same value in a higher ballot is a new vote, which survives a restart', () => {
+    const stand = new ReplicaStand(two);
+    for (const round of [1, 3]) stand.hear(three, proposal(ballot(round, three), 0, [put(1)]));
+    expect(new ReplicaStand(two, stand.written).hear(one, p1a(5)).sent('slot-promise')).toMatchObject([
+      { message: { pvalues: [{ slot: 0, proposal: { ballot: ballot(3, three) } }] } },
+    ]);
+  });
+
   test('with a second value for the same ballot and slot is ignored', () => {
     const stand = new ReplicaStand(two).hear(three, proposal(ballot(3, three), 0, [put(1)]));
     stand.hear(three, proposal(ballot(3, three), 0, [put(2)]));
