@@ -11,8 +11,8 @@ import { userOf } from './pause-cases.js';
 const running = createClusters();
 const paused = createClusters({ isPaused: true, pace: 'slow' });
 
-async function open({ startReady }: typeof running, faults: readonly object[]) {
-  const preset = readPreset('replicas', 'presets', 1, { faults, clients: [{}], storage: 'disk' });
+async function open({ startReady }: typeof running, faults: readonly object[], client = {}) {
+  const preset = readPreset('replicas', 'presets', 1, { faults, clients: [client], storage: 'disk' });
   const { cluster, seen } = await startReady(realWorker, preset);
   const user = userOf({ session: cluster, records: seen.records, until: seen.untilSome });
   const notes = () => seen.records.filter((each) => each.kind === 'note').filter((each) => 'plannedEvent' in each);
@@ -65,6 +65,17 @@ test('skipped faults and dropped proposals are named as in a simulation', async 
     expect.stringContaining('"propose put B 1" at 0 s got no answer'),
     '"pause r2" at 0 s was skipped: r2 is not running',
   ]);
+});
+
+test('a planned crash of a client names the commands that it drops', async () => {
+  const user = await open(paused, at('0s', 'crash c3 before-persist client-reply'), { lanes: [['put A 1', 'get A']] });
+  await user.stepUntil(() => user.notes().length > 0);
+  await user.ask({ type: 'pace', pace: 'full' });
+  await user.ask({ type: 'resume-cluster' });
+  await user.until(processEvent(3, 'exited'));
+  const idle = new IdleFaults();
+  for (const record of user.records) idle.fold(record);
+  expect(idleFaultWarnings(idle.list())).toEqual([expect.stringContaining('get A')]);
 });
 
 test('"load off" reaches a paused client', async () => {

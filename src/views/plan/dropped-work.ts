@@ -83,9 +83,8 @@ export class DroppedWork {
     if (event.type === 'ending') this.ending = event.isShutdown === true ? null : event.how;
     if (event.type !== 'exited') return null;
     this.commands.endProcess();
-    const end = this.ends.actions.findLast((action) =>
-      action.type === 'plan-crash' ? action.crash?.point === event.crashPoint : action.type === this.ending,
-    );
+    const how = event.crashPoint === null ? this.ending : 'plan-crash';
+    const end = this.ends.actions.findLast(({ type }) => type === how);
     const dropped = end === undefined ? null : this.#dropBy(end, this.#hasSteps());
     return subjectIncarnation < this.ends.lastIncarnation ? null : dropped;
   }
