@@ -222,6 +222,10 @@ export class Supervisor {
     }
   }
 
+  sendRelease(worker: WorkerProcess): void {
+    worker.send({ type: 'release', ...(worker.mayReadLate && this.#markSocketOf(worker)) });
+  }
+
   sendToAll(frame: HubToWorker): void {
     for (const worker of this.workers()) worker.send(frame);
   }
@@ -236,16 +240,17 @@ export class Supervisor {
   }
 
   #sendFaultsTo(worker: WorkerProcess, isMarked: boolean): void {
-    const { cluster, preset, runtimeSettings } = this.options;
-    const frame = { type: 'faults', settings: runtimeSettings.faultSettings } as const;
+    const settings = this.options.runtimeSettings.faultSettings;
+    worker.send({ type: 'faults', settings, ...(isMarked && this.#markSocketOf(worker)) });
+  }
+
+  #markSocketOf(worker: WorkerProcess): { readonly mark: number } | null {
+    const { cluster, preset } = this.options;
     const port = this.workerSlots.get(worker.node)?.portAndDisk?.port;
-    if (!isMarked || port === undefined) {
-      worker.send(frame);
-      return;
-    }
+    if (port === undefined) return null;
     const serial = ++this.#markCount;
     sendMark({ node: worker.node, serial }, { cluster, configuration: preset.configuration, port });
-    worker.send({ ...frame, mark: serial });
+    return { mark: serial };
   }
 
   #workersNotReady(): readonly WorkerProcess[] {

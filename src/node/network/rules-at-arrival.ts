@@ -29,7 +29,7 @@ export class RulesAtArrival<Datagram extends { readonly bytes: Uint8Array }> {
   /** That of the latest mark that was read, or given up. */
   #readSerial = 0;
   #drainsLeft = 0;
-  readonly #waitingCalls: (() => void)[] = [];
+  #waitingCalls: { readonly serial: number; call(): void }[] = [];
 
   constructor(private readonly options: RulesAtArrivalOptions<Datagram>) {}
 
@@ -62,10 +62,10 @@ export class RulesAtArrival<Datagram extends { readonly bytes: Uint8Array }> {
     return true;
   }
 
-  /** Makes the call once no datagram waits here. */
-  afterPassing(call: () => void): void {
+  /** Makes the call once no datagram waits here, or none that is ahead of the mark `serial`. */
+  afterPassing(call: () => void, serial = Number.POSITIVE_INFINITY): void {
     if (this.#sections.length === 0) call();
-    else this.#waitingCalls.push(call);
+    else this.#waitingCalls.push({ serial, call });
   }
 
   #readSocket(): void {
@@ -82,12 +82,19 @@ export class RulesAtArrival<Datagram extends { readonly bytes: Uint8Array }> {
   #passAll(): void {
     const sections = this.#sections.splice(0);
     for (const [index, { serial, datagrams }] of sections.entries()) {
+      this.#callUpTo(serial);
       const candidates = this.#rulesBetween(serial, sections[index + 1]?.serial ?? Number.POSITIVE_INFINITY);
       for (const datagram of datagrams) this.options.pass(datagram, candidates);
     }
     this.#history = this.#history.slice(-1);
     this.#readSerial = Math.max(this.#readSerial, this.#history[0]?.serial ?? 0);
-    for (const call of this.#waitingCalls.splice(0)) call();
+    this.#callUpTo(Number.POSITIVE_INFINITY);
+  }
+
+  #callUpTo(serial: number): void {
+    const due = this.#waitingCalls.filter((each) => each.serial <= serial);
+    this.#waitingCalls = this.#waitingCalls.filter((each) => each.serial > serial);
+    for (const { call } of due) call();
   }
 
   #rulesBetween(fromSerial: number, toSerial: number): readonly FaultSettings[] {

@@ -245,8 +245,8 @@ export type DatagramReceiver = {
    * Does nothing if there is no such copy.
    */
   release(key: MessageKey, how: ReleaseAction): void;
-  /** Delivers all messages that a fault rule is holding back. */
-  releaseAll(): void;
+  /** Delivers all messages that a fault rule is holding back, also those that are in the socket ahead of `mark`. */
+  releaseAll(mark: number | undefined): void;
   /** In a pause, new faults also reach the messages that wait. Otherwise a fate is drawn only on receipt. */
   setFaults(settings: FaultSettings, mark: number | undefined): void;
   /** Handles everything that the socket holds, and then calls `drained`. */
@@ -326,20 +326,13 @@ export function createDatagramReceiver(options: {
   const isLostUnder = (settings: FaultSettings, copy: MessageCopy): boolean =>
     drawDeliveryDelays(settings, scheduler.pace, copy).length === 0;
 
-  /** A delay begins only now. So it is cut short if its rule has ended or changed since the message arrived. */
-  const drawDelays: typeof drawDeliveryDelays = (settings, pace, copy, rulesInBurst) => {
-    const delaysMs = drawDeliveryDelays(settings, pace, copy, rulesInBurst);
-    if (settings === present) return delaysMs;
-    const lossless = { ...present, groups: [], rules: present.rules.map((rule) => ({ ...rule, lossRatio: 0 })) };
-    const [maxMs = 0] = drawDeliveryDelays(lossless, pace, copy);
-    return delaysMs.map((delayMs) => Math.min(delayMs, maxMs));
-  };
-
   const carry = (admitted: AdmittedDatagram, copy: MessageCopy, type: MessageType): void => {
     const { key } = copy;
     const { isPaused, isOnHold } = scheduler;
     const { settings } = admitted;
     const bad = links.updateLinkBursts(settings, copy);
+    // A delay begins only now. So it is cut short if its rule has ended or changed since the message arrived.
+    const drawDelays = settings === present ? drawDeliveryDelays : delaysLimitedBy(present);
     const delaysMs = drawDelays(settings, scheduler.pace, copy, bad);
     const isOrdered = options.hasOrderedLinks === true && !isReorderedByRule(settings, copy);
     const mustWait = isPaused || isOnHold || (isOrdered && scheduler.hasOrderedMessageOf(key.from));
@@ -405,6 +398,10 @@ export function createDatagramReceiver(options: {
     else reportLost(key);
   };
 
+  const deliverHeld = (): void => {
+    if (phase !== 'closed') for (const key of held.keys()) held.release(key, 'deliver');
+  };
+
   const setFaults = (settings: FaultSettings, mark: number | undefined): void => {
     // The rules have changed while the process was starting. What came before is lost, as if the node was still down.
     if (mark !== undefined && !arrivals.knowsRules) early.length = 0;
@@ -463,10 +460,10 @@ export function createDatagramReceiver(options: {
       for (const datagram of early.splice(0)) admit(datagram);
     },
     release,
-    releaseAll() {
-      arrivals.afterPassing(() => {
-        if (phase !== 'closed') for (const key of held.keys()) held.release(key, 'deliver');
-      });
+    releaseAll(mark) {
+      deliverHeld();
+      if (mark !== undefined) arrivals.change(present, mark);
+      arrivals.afterPassing(deliverHeld, mark);
     },
     setFaults,
     drain: (drained) => options.socket.drain(() => arrivals.afterPassing(drained)),
@@ -474,6 +471,14 @@ export function createDatagramReceiver(options: {
       phase = 'closed';
       refusals.flush();
     },
+  };
+}
+
+function delaysLimitedBy(limit: FaultSettings): typeof drawDeliveryDelays {
+  const lossless = { ...limit, groups: [], rules: limit.rules.map((rule) => ({ ...rule, lossRatio: 0 })) };
+  return (settings, pace, copy, rulesInBurst) => {
+    const [maxMs = 0] = drawDeliveryDelays(lossless, pace, copy);
+    return drawDeliveryDelays(settings, pace, copy, rulesInBurst).map((delayMs) => Math.min(delayMs, maxMs));
   };
 }
 

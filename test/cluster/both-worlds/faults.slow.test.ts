@@ -137,6 +137,12 @@ describe('at the edges of a state', () => {
       { got: 'a z', held: 'a' },
     ],
     [
+      'a release during a long step frees only what came before it',
+      `hold a, hold b; send stall; send a; release all; send b; go on; ${last}`,
+      { got: 'stall a z', held: 'a b' },
+    ],
+    ['a delayed message outlasts its delay', `delay 60s of a; send a; await a; heal; ${last}`, { got: 'z' }],
+    [
       'a cut ends while the socket is full',
       `cut $; pause $; send flood; send many; mend $, resume $; await flood; ${last}`,
       { got: 'z' },
@@ -220,6 +226,12 @@ describe('the requests of keys and the library', () => {
         'a wipe of a paused node',
         `send save; await save; pause $; send a; wipe $; ${last}`,
         { got: 'save z', disks: 2 },
+      ],
+      [
+        'a cut in a pause of the cluster, and a message on its way to a paused node',
+        `delay 50s of a; pause $; send a; cut $, heal, in a pause; resume $; ${';'.repeat(25)} ${last}`,
+        { got: 'z', lost: 'a' },
+        { got: 'a z', lost: '' },
       ],
     ],
     { by: 'requests' },

@@ -4,6 +4,7 @@
  *
  *   send NAME    makes a request, and waits for the answer. What the node is sent meanwhile is called NAME
  *   await NAME   waits until the node has got such a message, or a fault has struck one
+ *   in a pause   pauses the cluster around the moment's commands, if those are requests
  *   go on        ends the probe's step `stall`
  *
  * On real processes, the plan's clock is virtual. It moves on when a moment is over, however busy the machine is.
@@ -49,7 +50,7 @@ async function prepare({ stage, text, by }: Script) {
     moment
       .split(',')
       .map((command) => command.trim().replace(/^send (.*)/, (_, name) => `propose ${stage.request(name)}`))
-      .filter((command) => !/^(await |go on$|$)/.test(command))
+      .filter((command) => !/^(await |go on$|in a pause$|$)/.test(command))
       .map((command) => ({ at: `${index * momentMs}ms`, do: command })),
   );
   const run = await load(stage.run, ...stage.overrides, `faults=${JSON.stringify(faults)}`);
@@ -60,6 +61,7 @@ async function prepare({ stage, text, by }: Script) {
     dueCount: events.filter(({ atMs }) => atMs <= index * momentMs).length,
     sent: /send (\S+)/.exec(moment)?.[1],
     awaited: /await (\S+)/.exec(moment)?.[1],
+    isInPause: moment.includes('in a pause'),
     goesOn: moment.includes('go on'),
   }));
   const node = allNodes(configuration).find((each) => labelOf(configuration, each) === stage.subject);
@@ -86,10 +88,12 @@ export async function playSimulated(script: Script): Promise<Played> {
     ? createMonitoredWorld(options, userProtocol.createUserCode, (reason) => expect.fail(reason))
     : createWorld(options);
   const sends: NamedSends[] = [];
-  for (const { atMs, actions, sent } of moments) {
+  for (const { atMs, actions, sent, isInPause } of moments) {
+    if (isInPause) world.pause.pause(null);
     if (script.by === 'requests')
       for (const action of actions)
         expect(answerRequest(world, preset, requestOf(action, world.faults()))).toEqual({ ok: true });
+    if (isInPause) world.pause.resume();
     const fromMs = world.nowMs();
     world.schedule(atMs + momentMs - 1, () => {});
     world.runUntil(() => false, { atMs: atMs + momentMs - 1, events: Number.POSITIVE_INFINITY });
@@ -115,15 +119,17 @@ export async function playReal(script: Script): Promise<Played> {
     run.preset.configuration.clients.includes(record.node) &&
     record.effects.some(({ type }) => type === 'respond' || type === 'decide');
 
-  for (const { atMs, actions, dueCount, sent, awaited, goesOn } of moments) {
+  for (const { atMs, actions, dueCount, sent, awaited, isInPause, goesOn } of moments) {
     // A hold waits until the workers have heard all so far, and its end carries out the entries that are due.
     await user.hold(async () => {
       planMs = atMs;
     });
     const fromMs = records.at(-1)?.atMs ?? 0;
+    if (isInPause) await user.ask({ type: 'pause-cluster' });
     if (script.by === 'requests')
       for (const action of actions) await user.ask(requestOf(action, user.cluster().faultSettings ?? run.preset));
     else if (dueCount > 0) await user.until((record) => record.kind === 'note' && record.plannedEvent === dueCount - 1);
+    if (isInPause) await user.ask({ type: 'resume-cluster' });
     if (goesOn) goOn();
     if (sent !== undefined) {
       await waitFor(`the answer to ${sent}`, () => records.filter(isAnswer).length > sends.length);

@@ -14,6 +14,11 @@ const from = nodeId(0);
 const disk = '00000000000000aa';
 const shared = { cluster: '00000000000000cc', configurationDigest: 1, disk };
 const datagramOf = createDatagramWriter({ ...shared, from, incarnation: 1 });
+const rulesByVerb: Record<string, ReturnType<typeof isolationRules>> = {
+  open: [],
+  cut: isolationRules(node),
+  hold: isolationRules(node).map((rule) => ({ ...rule, lossRatio: 0, isHeld: true })),
+};
 
 /**
  * Returns the messages that the node gets. A letter is a message, and a number a mark. `cut1` and `open1` are frames
@@ -36,11 +41,9 @@ function received(script: string): string {
   for (const word of script.split(' ')) {
     const [, verb, digits] = /^(\D*)(\d*)$/.exec(word) ?? [];
     const serial = Number(digits);
-    if (verb === 'cut' || verb === 'open')
-      receiver.setFaults(
-        { seed: 1, rules: verb === 'cut' ? isolationRules(node) : [], groups: [] },
-        serial || undefined,
-      );
+    const rules = rulesByVerb[verb ?? ''];
+    if (rules) receiver.setFaults({ seed: 1, rules, groups: [] }, serial || undefined);
+    else if (verb === 'release') receiver.releaseAll(serial);
     else if (verb === '' || verb === 'other')
       receive(encodeRuleMark(shared.cluster, { node: verb ? from : node, serial }));
     else if (verb === 'start') receiver.start();
@@ -64,6 +67,9 @@ test.each([
   ['a mark that was given up changes nothing', 'cut start open1 ... 1 a', 'a'],
   ['the mark of another node of the group does not count', 'cut start open1 other2 a 1 b .', 'b'],
   ['an overdue timer comes after the messages', 'open start timer open1 a 1 ...', 'a timer'],
+  ['a release frees what is ahead of its mark', 'hold start a release1 b 1 c .', 'a b'],
+  ['released messages come before later ones', 'hold start open1 release2 a 1 2 b .', 'a b'],
+  ['the mark of a release is lost', 'hold start release1 a ... b', 'a'],
   ['a node that starts keeps what came early', 'a open b start', 'a b'],
   ['it does not if it has missed rules', 'a open1 start b 1 c .', 'c'],
 ])('%s', (_, script, expected) => expect(received(script)).toBe(expected));
