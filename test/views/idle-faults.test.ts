@@ -58,13 +58,13 @@ test.each([
 
 test('a pause that real processes have neither refused nor begun has waited for a step', () => {
   const records: TraceRecord[] = [];
-  const preset = presetWith({ faults: timed('pause a1') });
+  const preset = presetWith({ faults: timed('pause a1', 'restart a1', 'pause a1') });
   runPreset({ preset, seed: 1, createMachine, onRecord: (record) => void records.push(record) });
   const idle = new IdleFaults();
   for (const record of records)
-    if (record.kind !== 'process' || record.event.type !== 'paused')
+    if (record.kind !== 'process' || record.event.type !== 'paused' || record.subjectIncarnation > 1)
       idle.fold(record.kind === 'run' ? { ...record, program: 'real', url: 'ws://127.0.0.1' } : record);
-  expect(idle.list()).toMatchObject([{ cause: 'in a step' }]);
+  expect(idle.list()).toMatchObject([{ fault: '"pause a1" at 0.1 s', cause: 'in a step' }]);
   const plannedEvent = preset.events.findIndex(({ action }) => action.type === 'pause');
   const refusal = { plannedEvent, skipped: { command: 'pause a1', reason: 'a1 is down' } };
   idle.fold({ ...records[0], kind: 'note', level: 'warning', text: '', ...refusal } as TraceRecord);

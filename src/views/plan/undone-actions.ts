@@ -63,7 +63,9 @@ export class UndoneActions {
       crash.isArmed = true;
       crash.refusal = null;
     }
-    const done = possible.find(({ action }) => isDoneBy(action, record));
+    const matching = possible.filter(({ action }) => isDoneBy(action, record));
+    // A real process may have ended before an earlier pause began.
+    const done = event.type === 'paused' && !this.isSimulated ? matching.at(-1) : matching[0];
     this.#parts = this.#parts.filter((part) => part !== done);
     return done?.group ?? null;
   }
