@@ -49,6 +49,8 @@ type ClusterPauseOptions = {
   readonly runtimeSettings: RuntimeSettings;
   /** Null until the protocol has started. */
   plannedFaults(): PlannedFaults | null;
+  /** A planned entry may wait for a process. Its hold does not keep a step from moving the clock. */
+  whenDuePerformed(): Promise<void>;
   carryOut(request: Exclude<SessionRequest, PauseRequest>): Promise<SessionAnswer>;
   onResumed(): void;
 };
@@ -156,6 +158,7 @@ export class ClusterPause {
 
   async #step(): Promise<SessionAnswer> {
     const { runtimeSettings, supervisor, plannedFaults } = this.options;
+    await this.options.whenDuePerformed();
     await this.#settle();
     const downNodes = [...supervisor.workerSlots].flatMap(([node, { worker }]) => (worker === null ? node : []));
     const step = new PauseStep(runtimeSettings.runningMs(), paces[runtimeSettings.pace], downNodes, true);
@@ -189,6 +192,7 @@ export class ClusterPause {
     if (isDue(faults)) faults?.runDueEvents();
     // Most waits end without a message, and then the other workers have nothing new to say.
     else if (!(await this.#askWorkers(({ node }) => isDue(this.#reports.get(node))))) return;
+    await this.options.whenDuePerformed();
     await this.#settle();
   }
 

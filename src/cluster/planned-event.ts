@@ -30,6 +30,7 @@ export class LivePlan {
   readonly #view = createClusterView();
   /** The first one is being carried out. */
   readonly #due: TimedEvent[] = [];
+  #performed: Promise<void> = Promise.resolve();
   #openActionsLeft: number;
   /** Until a roll call, a request's datagram could reach a worker before the fault that was planned ahead of it. */
   #hasNewFault = false;
@@ -44,7 +45,12 @@ export class LivePlan {
   }
 
   add(event: TimedEvent): void {
-    if (this.#due.push(event) === 1) void this.#performDue();
+    if (this.#due.push(event) === 1) this.#performed = this.#performDue();
+  }
+
+  /** Resolves when no event that is due waits any more. */
+  whenPerformed(): Promise<void> {
+    return this.#performed;
   }
 
   /**

@@ -47,6 +47,14 @@ test('a fault holds the cluster only while its own node is starting or ending', 
   expect(order.join(' ')).toBe('note note note note hold note hold note');
 });
 
+test('a step does not move the clock while a fault waits for its node', async () => {
+  const faults = [...at('1ms', 'restart r2', 'restart r2', 'restart r2', 'kill r2'), ...at('2ms', 'kill r1')];
+  const user = await open(paused, faults);
+  await user.stepUntil(() => user.notes().length === faults.length);
+  const order = user.records.filter((each) => each.kind === 'pause' || 'plannedEvent' in each).map(({ kind }) => kind);
+  expect(order.join(' ')).toContain('pause note note note note pause');
+});
+
 test('a client that restarts without its load gets a warning', async () => {
   const user = await open(running, at('0s', 'load 1', 'heal all', 'restart c3', 'load off'));
   await user.outcome();
