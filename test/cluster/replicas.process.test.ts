@@ -83,6 +83,8 @@ test('replicas answer the operations of a workload and those that the user enter
 test('replicas keep their state and their disk ids after kill -9', async () => {
   const { cluster, seen } = await start(realWorker, replicas('kv', lane('put a 1'), { storage: 'disk' }));
   await results(seen, 1);
+  // Two replicas suffice for an answer, and a kill loses the records that the third has not sent yet.
+  for (const node of ids(0, 1, 2)) await seen.untilSome((record) => record.kind === 'step' && record.node === node);
   for (const node of ids(0, 1, 2)) await cluster.request({ type: 'kill', node });
   for (const node of ids(0, 1, 2)) await cluster.request({ type: 'restart', node, wipe: false });
   for (const node of ids(0, 1, 2))

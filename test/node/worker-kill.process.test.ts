@@ -2,8 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
+import { messageTypeOffset } from '../../src/schema/wire/datagram.js';
+import { messageTable } from '../../src/schema/wire/messages.js';
 import { createWorkerStand } from './fixtures/worker-stand.js';
 
 const decree = decreeNumber(0);
@@ -21,6 +23,9 @@ test.each([
   async ({ delayMs, message, answer, record }) => {
     const diskFolder = mkdtempSync(join(tmpdir(), 'paxos-tui-disk-'));
     onTestFinished(() => rmSync(diskFolder, { recursive: true }));
+    const codes = Object.keys(messageTable[answer].codes).map(Number);
+    vi.stubEnv('LAST_DATAGRAM', JSON.stringify({ typeOffset: messageTypeOffset, codes }));
+    onTestFinished(() => void vi.unstubAllEnvs());
     const { worker, visit } = await stand.booted({ diskFolder }, diesAfterAnswering);
     visit.say({ type: 'slow-disk', delayMs });
     // Frames are handled in order, so the step of this one shows that the disk is slow.

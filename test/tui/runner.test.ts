@@ -5,6 +5,7 @@ import type { OpenRunResult, OpenTargetResult } from '../../src/tui/commands/con
 import { installationAt } from '../../src/cli/on-computer.js';
 import { openLecture } from '../../src/cli/scenarios/open-playground.js';
 import { CommandRunner } from '../../src/tui/runner.js';
+import { ownedProcessCount } from '../../src/tui/state/facts.js';
 import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
 import type { Screen } from '../../src/tui/terminal/screen.js';
@@ -63,7 +64,8 @@ beforeEach(async () => {
   const initial = initialState({ entries: [], columns: 120, rows: 40, nowMs: 0 });
   store = new Store({ initialState: initial, now: () => 0, runCommand: runner.runCommand, paint: () => {}, onError });
   runner.start(store, { to: presetPlace('duel') });
-  await until(() => store.state.screen === 'run');
+  // The screen opens before the feed has taken the records, and only a run with processes asks before it ends.
+  await until(() => store.state.screen === 'run' && ownedProcessCount(store.facts) > 0);
 });
 afterEach(() => store.close());
 

@@ -83,6 +83,8 @@ test('close() does not wait for a connection that never sends a request', async 
   const { port } = new URL(hub.workerUrl);
   const silent = connect(Number(port), '127.0.0.1');
   await new Promise((resolve) => silent.once('connect', resolve));
+  // The kernel resets a connection that the hub has not accepted yet. The answer to a later one shows that it has.
+  await statusOf(hub.workerUrl, {});
   const closed = new Promise((resolve) => silent.once('close', resolve));
   await hub.close();
   await closed;

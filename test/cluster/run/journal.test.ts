@@ -2,13 +2,18 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Journal } from '../../../src/cluster/run/journal.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { machineClockMs } from '../../../src/system/machine-clock.js';
+import { until } from '../../waiting.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+// `close()` gives a listener a second, which a busy machine may need to read the file.
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout'] }));
+afterEach(() => void vi.useRealTimers());
 
 test('a listener that subscribes just before the end has all records when close() returns', async () => {
   const journal = new Journal(path.join(folder, 'trace'), machineClockMs());
@@ -26,18 +31,13 @@ test('close() waits for a slow listener as long as it makes progress', async () 
   const journal = new Journal(path.join(folder, 'slow'), machineClockMs());
   const parts = 5;
   for (let part = 0; part < parts; part++) journal.note('info', 'x'.repeat(300_000)); // Longer than one read.
-  vi.useFakeTimers({ toFake: ['setTimeout'] });
-  try {
-    let heard = 0;
-    journal.subscribe(({ lines }) => {
-      heard += lines.length;
-      vi.advanceTimersByTime(900); // Each batch takes the listener 900 ms.
-    });
-    await journal.close();
-    expect(heard).toBe(parts);
-  } finally {
-    vi.useRealTimers();
-  }
+  let heard = 0;
+  journal.subscribe(({ lines }) => {
+    heard += lines.length;
+    vi.advanceTimersByTime(900); // Each batch takes the listener 900 ms.
+  });
+  await journal.close();
+  expect(heard).toBe(parts);
 });
 
 test('close() does not wait for a listener that hangs', async () => {
@@ -53,7 +53,8 @@ test('close() does not wait for a listener that hangs', async () => {
     return hanging;
   };
   const caughtUp = new Promise<void>((resolve) => journal.subscribe(listener, resolve));
-  await journal.close();
+  await until(() => asked > 0, { wanted: 'the first batch', seen: () => asked });
+  await Promise.all([journal.close(), vi.runAllTimersAsync()]);
   expect(asked).toBe(1);
   // The journal keeps its file open for as long as the listener hangs.
   release();
