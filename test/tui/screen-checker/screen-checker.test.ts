@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { isFuzzing, testSeeds } from '../../seeds.js';
 import { figureKinds, figuresOf, textOfNode } from './figures.js';
+import { nodeRowFigures } from './node-rows.js';
 import type { Figure, Frame } from './reading.js';
 import { visit } from './user.js';
 
@@ -15,7 +16,8 @@ const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
 async function check(seed: number, provenKinds: Set<string>): Promise<void> {
   await visit(seed, (frame, deeds) => {
     const figures = figuresOf(frame);
-    expect(figures.filter(isWrong), [deeds.join(', '), ...frame.rows, ''].join('\n')).toEqual([]);
+    const wrong = [...figures, ...nodeRowFigures(frame)].filter(isWrong);
+    expect(wrong, [deeds.join(', '), ...frame.rows, ''].join('\n')).toEqual([]);
     for (const figure of figures) {
       const { kind, source } = figure;
       if (provenKinds.has(kind) || source === '') continue;
