@@ -23,10 +23,14 @@ process.env.PAXOS_SEED ??= '1';
 
 /** Tests that start programs, workers or terminals, use all cores, or try whole commands, such as `hunt`. */
 const processes = 'test/**/*.{process,slow}.test.ts';
-/** Those of them that `npm test` runs: the five presets, a terminal, replicas under a kill, and a killed worker's disk. */
-const quickProcesses = ['cli/decisions', 'terminal/run2', 'cluster/replicas', 'node/worker-kill'].map(
-  (name) => `test/${name}.process.test.ts`,
-);
+/** Those of them that `npm test` runs: the five presets, a terminal, replicas under a kill, and a worker's disk and link. */
+const quickProcesses = [
+  'cli/decisions',
+  'terminal/run2',
+  'cluster/replicas',
+  'node/worker-kill',
+  'node/worker-link',
+].map((name) => `test/${name}.process.test.ts`);
 /** Tests that replace modules of Node. */
 const alone = 'test/**/*.alone.test.ts';
 

@@ -42,13 +42,19 @@ export function removeTemporaryFolders(): void {
   for (const folder of temporaries.splice(0)) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
+/** A folder for a program's TMPDIR, which is removed after the test file. */
+export function createTemporaryFolder(): string {
+  const temporary = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
+  temporaries.push(temporary);
+  return temporary;
+}
+
 export function start(
   words: readonly string[],
   /** `isGroup`: starts the program in its own process group, and sends signals to the whole group. */
   options: { readonly shell?: string; readonly cwd?: string; readonly isGroup?: boolean } = {},
 ): Program {
-  const temporary = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
-  temporaries.push(temporary);
+  const temporary = createTemporaryFolder();
   const env = { ...process.env, TMPDIR: temporary, NO_COLOR: '' };
   const { cwd, isGroup = false } = options;
   const child =
@@ -174,7 +180,7 @@ export function processesWith(variable: string): number[] {
  * Returns the run folders of programs whose TMPDIR is `temporary`. It does not look inside them, since they may be
  * removed at any moment.
  */
-function runFolders(temporary: string): string[] {
+export function runFolders(temporary: string): string[] {
   const runtimeFolder = path.join(temporary, path.basename(runtimeFolderPath()));
   if (!existsSync(runtimeFolder)) return [];
   return readdirSync(runtimeFolder)

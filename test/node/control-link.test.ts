@@ -1,4 +1,4 @@
-/** How long a worker tries to reconnect to its supervisor. The tests use fake timers. */
+/** How a worker reconnects to its supervisor, and for how long it tries. The tests use fake timers. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -30,7 +30,7 @@ function openLink() {
   const untilBroken = async (times: number): Promise<void> => {
     while (mock.calls.filter(([callback]) => callback === onLost).length < times) await turn();
   };
-  return { told, untilBroken };
+  return { link, told, untilBroken };
 }
 
 test('a broken link is reported as lost after one second', async () => {
@@ -43,6 +43,23 @@ test('a broken link is reported as lost after one second', async () => {
   expect(told).toEqual([]);
   vi.advanceTimersByTime(1);
   expect(told).toEqual(['lost']);
+});
+
+test('records that are due while the link is broken are sent when it is back', async () => {
+  const { link, untilBroken } = openLink();
+  const report = (sequence: number): void => {
+    link.report({ kind: 'sync', node: hello.node, incarnation: 1, sequence, atMs: 0, records: 1, durationUs: 5 });
+    link.flush();
+  };
+  (await hub.visit()).drop();
+  await untilBroken(1);
+  report(0);
+  vi.advanceTimersByTime(500);
+  report(1); // The new socket is still connecting.
+  const again = await hub.visit();
+  report(2);
+  await again.record(({ sequence }) => sequence === 2);
+  expect(again.records.map(({ sequence }) => sequence)).toEqual([0, 1, 2]);
 });
 
 test('a link that breaks repeatedly but always reconnects in time is not reported as lost', async () => {

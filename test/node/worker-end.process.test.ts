@@ -27,19 +27,6 @@ describe('a worker that loses its control link', () => {
     });
   });
 
-  test('keeps running if it reconnects in time, and loses no record', async () => {
-    const { visit } = await stand.booted();
-    visit.drop();
-    await visit.closed;
-    await stand.impostor.send(visit, prepare(4));
-    const again = await stand.hub.visit();
-    expect(again.hello).toEqual(visit.hello);
-    stand.impostor.introduce(again);
-    await again.record(isStepOf('prepare'));
-    const sequences = [...visit.records, ...again.records].map(({ sequence }) => sequence);
-    expect(sequences).toEqual(sequences.map((_sequence, index) => index));
-  });
-
   test('exits even if the hub keeps accepting and dropping its connections', async () => {
     const { worker, visit } = await stand.booted();
     visit.drop();

@@ -1,6 +1,13 @@
 /** `run2` in a real terminal, from the home screen back to the shell. `test:long` adds a large terminal. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Effect } from '../../src/paxos/effect.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { createTemporaryFolder, recordsOf, runFolders } from '../cli/program.js';
+import { processEvent } from '../cluster/observer.js';
 import { isLong } from '../seeds.js';
+import { until } from '../waiting.js';
 import type { Terminal } from './terminal.js';
 import { expectRestored, openProgram } from './terminal.js';
 
@@ -11,10 +18,35 @@ const sizes = [
 ].slice(0, isLong ? 2 : 1);
 
 let terminal: Terminal;
+let temporary: string;
+
+function recordsSoFar(): readonly TraceRecord[] {
+  const [folder = ''] = runFolders(temporary);
+  const text = readFileSync(join(folder, 'trace.ndjson'), 'utf8');
+  return recordsOf(text.slice(0, text.lastIndexOf('\n')));
+}
+
+/** Waits for the first such record of the journal, which tells what a key has done to the workers. */
+async function firstRecord(holds: (record: TraceRecord) => boolean): Promise<TraceRecord | undefined> {
+  await until(() => recordsSoFar().some(holds), { wanted: `a record with ${holds}`, seen: recordsSoFar, everyMs: 100 });
+  return recordsSoFar().find(holds);
+}
+
+const messageIn = (record: TraceRecord) =>
+  record.kind === 'step' && record.input.type === 'message' ? record.input.message : null;
+
+/** The link of a message that was lost, or of one that was received in this decree. */
+function arrivalIn(record: TraceRecord, decree: number) {
+  if (record.kind === 'fate' && record.fate === 'lost') return { from: record.message.from, to: record.node };
+  const message = messageIn(record);
+  const isOfDecree = message !== null && 'decree' in message && message.decree === decree;
+  return record.kind === 'step' && isOfDecree ? { from: record.cause?.from, to: record.node } : null;
+}
 
 describe.each(sizes)('run2 at $columns x $rows', (size) => {
   beforeAll(async () => {
-    terminal = openProgram([], size);
+    temporary = createTemporaryFolder();
+    terminal = openProgram([], size, { TMPDIR: temporary });
     await terminal.until(/quit .*help/);
   });
   afterAll(() => terminal.close());
@@ -61,10 +93,11 @@ function startsAndDecides(): void {
 }
 
 function obeysKeys(): void {
-  test('X kills the selected acceptor, and the screen shows it as killed', async () => {
+  test('X ends the selected acceptor with SIGKILL, and the screen shows it as killed', async () => {
     terminal.press('X');
-    await terminal.until(/^›x a3 +acceptor\?? +killed/m);
     await terminal.until(/2 of 3 acceptors up/);
+    expect(await firstRecord(processEvent(3, 'exited'))).toMatchObject({ event: { signal: 'SIGKILL' } });
+    await terminal.until(/^›x a3 +acceptor\?? +killed/m);
   });
 
   test('r restarts the acceptor from its disk', async () => {
@@ -100,6 +133,34 @@ function obeysKeys(): void {
     await terminal.until(/decree 1/);
     terminal.press('p99 p1\r');
     await terminal.until(/DECIDED 99|99 is not chosen: /);
+  });
+
+  test('p reaches the named proposer', async () => {
+    terminal.press('p77 p2\r');
+    const submits = (effect: Effect): boolean => effect.type === 'submit' && effect.value === '77';
+    const step = await firstRecord((record) => record.kind === 'step' && record.effects.some(submits));
+    expect(step?.kind === 'step' && step.effects.find(submits)).toMatchObject({ proposer: 2 });
+    await firstRecord((record) => {
+      const message = messageIn(record);
+      return record.node === 2 && message?.type === 'request' && message.value === '77';
+    });
+  });
+
+  test('l loses the messages of a node in both directions', async () => {
+    // In a new decree, the last client sends its request, and is sent the decision.
+    const client = 18;
+    const decree = (recordsSoFar().findLast((record) => record.kind === 'decree')?.decree ?? 0) + 1;
+    terminal.press(`${'j'.repeat(15)}l100%\r${'k'.repeat(15)}`);
+    const cut = await firstRecord(
+      (record) => record.kind === 'faults' && record.settings.rules.some(({ lossRatio }) => lossRatio === 1),
+    );
+    terminal.press('d');
+    for (const direction of ['from', 'to'] as const) {
+      const first = await firstRecord(
+        (record) => arrivalIn(record, decree)?.[direction] === client && record.atMs > (cut?.atMs ?? 0),
+      );
+      expect(first, `a message ${direction} the client`).toMatchObject({ fate: 'lost' });
+    }
   });
 
   test('the help lists the keys, and typing filters it', async () => {
