@@ -98,11 +98,10 @@ function givesUp(effect: Effect, won: Ballot): boolean {
 }
 
 /** What a node has read from its disk, done and written. */
-const deedsIn = (steps: readonly StepRecord[]): readonly (Effect | PersistRecord)[] =>
-  steps.flatMap(({ input, effects }) => [
-    ...(input.type === 'boot' ? input.recovered : []),
-    ...effects.map((effect) => (effect.type === 'persist' ? effect.record : effect)),
-  ]);
+function deedsIn({ input, effects }: StepRecord): readonly (Effect | PersistRecord)[] {
+  const deeds = effects.map((effect) => (effect.type === 'persist' ? effect.record : effect));
+  return input.type === 'boot' ? [...input.recovered, ...deeds] : deeds;
+}
 
 const newestDecreeIn = (sorted: readonly TraceRecord[]): number =>
   sorted.reduce((newest, record) => {
@@ -110,14 +109,17 @@ const newestDecreeIn = (sorted: readonly TraceRecord[]): number =>
     return 'decree' in subject ? Math.max(newest, subject.decree) : newest;
   }, 0);
 
-const decisionOf = (steps: readonly StepRecord[], decree: number): string =>
-  deedsIn(steps)
-    .filter((deed) => deed.type === 'decide' || deed.type === 'chosen' || deed.type === 'decided')
-    .findLast((deed) => deed.decree === decree)?.proposal.value ?? '';
+function decisionOf(steps: readonly StepRecord[], decree: number): string {
+  for (const step of steps.toReversed())
+    for (const deed of deedsIn(step))
+      if ((deed.type === 'decide' || deed.type === 'chosen' || deed.type === 'decided') && deed.decree === decree)
+        return deed.proposal.value;
+  return '';
+}
 
 /** The highest slot that the node knows as decided, or -1. */
 const newestSlotOf = (sinceBoot: readonly StepRecord[]): number =>
-  deedsIn(sinceBoot).reduce((end, deed) => Math.max(end, decidedEndOf(deed)), 0) - 1;
+  sinceBoot.flatMap(deedsIn).reduce((end, deed) => Math.max(end, decidedEndOf(deed)), 0) - 1;
 
 function decidedEndOf(deed: Effect | PersistRecord): number {
   switch (deed.type) {
@@ -142,12 +144,12 @@ function decidedEndOf(deed: Effect | PersistRecord): number {
 
 /** A slot is shown as its last operation, as the size of its batch, or as its number. A broadcast's values are bytes. */
 function slotFigure(shown: string, slot: number, steps: readonly StepRecord[]): Figure {
+  if (slot < 0) return rule(nodeRowKinds.decided, shown, shown === '', '');
   const operations = operationsIn(decisionOf(steps, slot));
   const last = operations.at(-1) ?? 'no-op';
   const texts = [last, Buffer.from(last, 'latin1').toString(), `batch of ${operations.length}`, `slot ${slot}`];
   const isText = (text: string): boolean =>
     shown.endsWith('…') ? text.startsWith(shown.slice(0, -1)) : text === shown;
-  if (slot < 0) return rule(nodeRowKinds.decided, shown, shown === '', '');
   return rule(nodeRowKinds.decided, shown, texts.some(isText), last);
 }
 
