@@ -11,7 +11,7 @@ import { createUserChangeTest } from '../../timeline/planned-changes.js';
 import { pauseCluster } from '../keys/pause-keys.js';
 import { isNarrationInSight, isNarrationOn } from '../panes/layout.js';
 import { readingMsOf } from '../state/narration-state.js';
-import { expectedPace, isPauseExpected } from '../state/pending-requests.js';
+import { expectedPace, isPauseExpected, isProcessRequest } from '../state/pending-requests.js';
 import { type ScreenCommand, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
 
@@ -54,7 +54,7 @@ export class CaptionStops {
     pushAll(this.#withheld, records);
     const pace = records.findLast((record) => record.kind === 'pace')?.pace;
     if (records.some(endsStop)) this.#catchUp();
-    else if (isChanged) this.#yieldToChange();
+    else if (isChanged) this.yieldToChange();
     else if (pace !== undefined) this.store.changeCaptionStop({ pace });
     return undefined;
   };
@@ -69,8 +69,10 @@ export class CaptionStops {
   makeWayFor(command: ScreenCommand): void {
     const action = command.type === 'request' ? command.request : command;
     if (action.type === 'pause-at' || (action.type === 'pace' && action.pace !== 'full')) return;
+    // The session refuses a fault that does not fit the state of its process. So wait for its record or answer.
+    if (command.type === 'request' && isProcessRequest(command.request)) return;
     if (takeOvers.includes(action.type)) this.#catchUp();
-    else if (command.type === 'request' || command.type === 'requests') this.#yieldToChange();
+    else if (command.type === 'request' || command.type === 'requests') this.yieldToChange();
   }
 
   close(): void {
@@ -79,7 +81,7 @@ export class CaptionStops {
   }
 
   /** Ends the stop for a fault or a request. After Z, a pause takes its place. */
-  #yieldToChange(): void {
+  yieldToChange(): void {
     if (this.store.state.narration?.stop?.wait === 'paused')
       this.store.dispatch({ type: 'key', effect: (state) => transitionTo(state, pauseCluster) });
     this.#catchUp();

@@ -76,7 +76,11 @@ function sendNow(
   const answered = sendInOrder(run, request);
   // The trace tells that too, but later, and not of a message that is moved by hand.
   if (!isPauseRequest(request) && request.type !== 'pace')
-    void answered.then(({ ok }) => ok && run.feed.narration?.noteChangeByUser());
+    void answered.then(({ ok }) => {
+      if (!ok) return;
+      run.subscription?.captionStops.yieldToChange();
+      run.feed.narration?.noteChangeByUser();
+    });
   // A simulation moves its clock on when it takes the request.
   return { answered, sent: { atMs: runNowMs(run), request, seenNetwork, wakesNode, afterEvent } };
 }

@@ -37,7 +37,7 @@ export const goOnWithDemo: KeyEffect = (before, facts) => {
   if (before.atEvent === null && isPauseExpected(state, facts))
     return transitionTo(state, { type: 'request', request: { type: 'resume-cluster' }, doneText: '' });
   if (isLookingAway(before) || runClock.length > 0) return transitionTo(state, ...runClock);
-  return transitionTo(withFooterNotice(state, 'In a demo, z pauses a node.', 'info'));
+  return transitionTo(withFooterNotice(state, 'Space goes on from a caption. z pauses a node.', 'info'));
 };
 
 export const captionKeys: KeySection = {

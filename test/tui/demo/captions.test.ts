@@ -77,6 +77,36 @@ test('captions of one event come in turn, and a late Space skips none', async ()
 });
 
 test.each([
+  ['simulated', {}],
+  ['live', { disguise: asCluster(new Set()) }],
+])('a refused fault costs no caption, and an accepted one ends the stop: %s', async (_, options) => {
+  const { store, type, told, until, screen, isStopped } = await watch(sharedEventDemo(), options);
+  await until(() => told().startsWith('1/3'));
+  await type(...':resume a1', 'enter');
+  expect(screen().join()).toMatch(/1\/3.*PAUSED.*a1 is not paused/);
+  await type('space');
+  expect(told()).toMatch(/^2\/3/);
+  await type('Z', ...':kill a1', 'enter');
+  expect([isStopped(), store.facts.cluster.isPaused]).toEqual([false, true]);
+});
+
+test('a late Space says why nothing happens', async () => {
+  const { type, screen } = await atFirstCaption();
+  await type('space', 'space');
+  expect(screen().join()).toContain('Space goes on from a caption.');
+});
+
+test('before the first step, the page about the run lists no unchecked properties', async () => {
+  const { type, screen, until, isStopped } = await watch('adopt', {
+    disguise: asCluster(new Set()),
+  });
+  await until(isStopped);
+  await type('i');
+  expect(screen().join()).toMatch(/checked +nothing yet/);
+  expect(screen().join()).not.toContain('not checked');
+});
+
+test.each([
   ['between two captions', ['space', 'space'], 'up'],
   ['after Z', ['Z', 'space'], 'up'],
   ['after T', ['T', 'space'], 'paused'],

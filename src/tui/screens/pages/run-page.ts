@@ -75,6 +75,7 @@ export function runPage(state: State, facts: RunFacts): Page {
 function checkedPropertyRows({ verdict: { checked, notChecked }, cluster: { preset } }: RunFacts): Page['rows'] {
   if (notChecked.length === 0) return [];
   const level = preset?.trace ?? 'steps';
+  if (checked.length === 0 && level === 'steps') return [pageRow('checked', 'nothing yet')];
   const names = notChecked.map((name) => (name === 'bank-total' ? `${name} (only for the application "bank")` : name));
   const why =
     level !== 'steps'
