@@ -2,6 +2,7 @@
  * What a simulated run says of a random plan, against a plain recount of its raw records. Each command has a text of
  * its own, so the recount needs to know nothing of lanes or loads.
  */
+// @module-tag slow
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -121,7 +122,7 @@ const dropsOf = (client: string, { warnings }: Run): string =>
   warnings.find((text) => text.includes(`${client}'s`)) ?? '';
 const droppedCountIn = (warning: string): number => Number(/drops? (\d+) of/.exec(warning)?.[1] ?? 0);
 
-describe('the warnings and the outcome agree with the records', { tags: 'slow' }, () => {
+describe('the warnings and the outcome agree with the records', () => {
   test.each(testSeeds(25))('of a log (seed %i)', (seed) => {
     const lanes = {
       c3: [
