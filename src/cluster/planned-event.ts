@@ -113,8 +113,13 @@ export class LivePlan {
   /** In a simulation, processes start and end at once. A plan must not mean something else with real ones. */
   #isReadyFor(action: TimedAction): boolean {
     if (!isPlainFault(action)) return this.#isSettled();
+    if (isNetworkChange(action) || action.type === 'release') return true;
+    const { control, supervisor } = this.parts;
+    // A user's code cannot be paused by force, so its process would end before the pause has begun.
+    const kills = action.type === 'kill' || action.type === 'restart';
+    if (kills && supervisor.workerSlots.get(action.node)?.worker?.isPausing) return false;
     // A fault waits for no other node, since the hold would hide the time that a restart costs.
-    return isNetworkChange(action) || action.type === 'release' || !this.parts.control.isStartingOrEnding(action.node);
+    return !control.isStartingOrEnding(action.node);
   }
 
   #isSettled(): boolean {

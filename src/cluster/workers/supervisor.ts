@@ -240,8 +240,13 @@ export class Supervisor {
   }
 
   #sendFaultsTo(worker: WorkerProcess, isMarked: boolean): void {
-    const settings = this.options.runtimeSettings.faultSettings;
-    worker.send({ type: 'faults', settings, ...(isMarked && this.#markSocketOf(worker)) });
+    const { faultSettings, isPausedByUser } = this.options.runtimeSettings;
+    worker.send({
+      type: 'faults',
+      settings: faultSettings,
+      ...(isMarked && this.#markSocketOf(worker)),
+      ...(isPausedByUser && { isInPause: true }),
+    });
   }
 
   #markSocketOf(worker: WorkerProcess): { readonly mark: number } | null {

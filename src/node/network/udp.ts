@@ -22,7 +22,7 @@ import {
   decodeMessage,
   datagramRefusalReason,
 } from '../../schema/wire/datagram.js';
-import type { PeerAddress } from '../../schema/control.js';
+import type { HubToWorker, PeerAddress } from '../../schema/control.js';
 import type { DatagramRefusalReason, RefusedDatagramRecord } from '../../schema/trace.js';
 import type { NodeObservation } from '../../schema/trace-level.js';
 import { isBackgroundMessage } from '../../faults/fast-forward.js';
@@ -248,7 +248,7 @@ export type DatagramReceiver = {
   /** Delivers all messages that a fault rule is holding back, also those that are in the socket ahead of `mark`. */
   releaseAll(mark: number | undefined): void;
   /** In a pause, new faults also reach the messages that wait. Otherwise a fate is drawn only on receipt. */
-  setFaults(settings: FaultSettings, mark: number | undefined): void;
+  setFaults(frame: HubToWorker & { type: 'faults' }): void;
   /** Handles everything that the socket holds, and then calls `drained`. */
   drain(drained: () => void): void;
   /** Stops receiving. Reports any refused datagrams that are not in the trace yet. */
@@ -402,12 +402,12 @@ export function createDatagramReceiver(options: {
     if (phase !== 'closed') for (const key of held.keys()) held.release(key, 'deliver');
   };
 
-  const setFaults = (settings: FaultSettings, mark: number | undefined): void => {
+  const setFaults: DatagramReceiver['setFaults'] = ({ settings, mark, isInPause }) => {
     // The rules have changed while the process was starting. What came before is lost, as if the node was still down.
     if (mark !== undefined && !arrivals.knowsRules) early.length = 0;
     present = settings;
     arrivals.change(settings, mark);
-    if (!scheduler.isPaused) return;
+    if (!isInPause) return;
     const lost = new Set(
       scheduler
         .delayedMessages()

@@ -105,6 +105,11 @@ describe('a node that is restarting', () => {
     ['a delay and a hold begin', `restart $, delay 60s of a, hold b, send a; send b; ${last}`, { got: 'z', held: 'b' }],
     ...restartRows,
     [
+      'a restart and a kill each wait for the pause before them',
+      '; pause $, restart $, pause $, kill $, restart $',
+      { life: 'ready paused exited ready paused exited ready' },
+    ],
+    [
       'its disk stays',
       `send save; await save; stop $, restart $, restart $; ${last}`,
       { life: 'ready exited ready exited ready', recovers: true },
@@ -232,6 +237,16 @@ describe('the requests of keys and the library', () => {
         `delay 50s of a; pause $; send a; cut $, heal, in a pause; resume $; ${';'.repeat(25)} ${last}`,
         { got: 'z', lost: 'a' },
         { got: 'a z', lost: '' },
+      ],
+      [
+        'a cut in a pause of the cluster strikes what a paused node has delayed',
+        `delay 50s of a; send a; await a; pause $; cut $, mend $, in a pause; resume $; ${';'.repeat(25)} ${last}`,
+        { got: 'z', lost: 'a' },
+      ],
+      [
+        'an earlier cut takes nothing from a node that resumes in a pause of the cluster',
+        `delay 50s of a; send a; await a; pause $; cut $; mend $; resume $, in a pause; ${';'.repeat(25)} ${last}`,
+        { delayed: 'a', lost: '' },
       ],
     ],
     { by: 'requests' },
