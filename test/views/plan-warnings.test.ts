@@ -79,6 +79,22 @@ test("a broadcast's killed client drops values, and is not told of those that it
   );
 });
 
+test.each([
+  ['3s kill c5; 4s heal; 5s next decree milk', true],
+  ['3s kill c5; 4s heal; 5s propose milk', true],
+  ['3s kill c5; 4s next decree milk; 5s heal all', true],
+  ['3s restart c5; 5s next decree milk; 6s heal', false],
+  ['3s kill c6; 5s next decree milk; 6s heal', false],
+  ['3s heal; 9s kill c5', false],
+])('the waiting value of a next decree, and then "%s": named is %s', (rest, isNamed) => {
+  const { warnings } = run(`1s cut clients; 2s next decree 茶; ${rest}`, {}, 'run3');
+  expect(warnings).toEqual(isNamed ? [expect.stringContaining('"next decree 茶" at 2 s got no answer')] : []);
+});
+
+test('a value that is decided without its client is not named', () => {
+  expect(run('2s next decree tea; 2s kill clients', {}, 'run3').warnings).toEqual([]);
+});
+
 test('a load keeps a replica from joining', () => {
   expect(run('50ms load 1', {}, 'join').warnings.at(-1)).toContain(`c6's only command: "members add 3"`);
 });

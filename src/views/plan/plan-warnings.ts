@@ -13,6 +13,7 @@ import { shortOperation } from '../words/log-words.js';
 import { formatList, formatThousands } from '../words/words.js';
 import { plannedEndsOf } from './client-ends.js';
 import { DroppedProposals } from './dropped-proposals.js';
+import { DroppedValues } from './dropped-values.js';
 import { type DropCause, type DroppedCommands, DroppedWork, type ForgottenLoad } from './dropped-work.js';
 import { type MissedRepair, MissedRepairs } from './missed-repairs.js';
 
@@ -27,6 +28,7 @@ export class PlanWarnings {
   private readonly clients = new Map<NodeId, DroppedWork>();
   private readonly repairs: MissedRepairs | null = null;
   private readonly proposals: DroppedProposals | null = null;
+  private readonly values: DroppedValues | null = null;
   /** The first warning of each topic that no later record can take back. */
   private readonly lasting = new Map<string, PlanWarning>();
 
@@ -35,10 +37,12 @@ export class PlanWarnings {
     const { events, clients, configuration } = preset;
     if (events.some(({ action }) => action.type === 'with-leader')) this.repairs = new MissedRepairs(preset);
     const hasProposals = events.some(({ action }) => isProposal(action));
+    const opensDecrees = events.some(({ action }) => action.type === 'next-decree');
     for (const node of configuration.clients) {
       const ends = plannedEndsOf(node, preset);
       const mayEnd = ends.actions.length > 0;
       if (mayEnd && hasProposals) this.proposals ??= new DroppedProposals(preset);
+      if (mayEnd && opensDecrees) this.values ??= new DroppedValues(preset);
       const plan = clients.find((each) => each.node === node);
       if (plan !== undefined && (mayEnd || configuration.log !== undefined))
         this.clients.set(node, new DroppedWork(plan, preset, ends));
@@ -48,6 +52,7 @@ export class PlanWarnings {
   /** Takes all records, from the run's first. Returns the warnings that are news. */
   fold(record: TraceRecord): readonly PlanWarning[] {
     const warnings = proposalWarnings(this.proposals?.fold(record) ?? [], this.preset);
+    this.values?.fold(record);
     this.#add(this.repairs?.fold(record), warnings);
     if (record.node !== null) this.#add(this.clients.get(record.node)?.fold(record), warnings);
     else for (const client of this.clients.values()) this.#add(client.fold(record), warnings);
@@ -59,7 +64,7 @@ export class PlanWarnings {
     const dropped = [...this.clients.values()].flatMap((client) => client.dropped ?? []);
     return [
       ...dropped.map((finding) => warningOf(finding, this.preset.configuration)),
-      ...proposalWarnings(this.proposals?.list() ?? [], this.preset),
+      ...proposalWarnings([...(this.values?.list() ?? []), ...(this.proposals?.list() ?? [])], this.preset),
       ...this.lasting.values(),
     ];
   }
