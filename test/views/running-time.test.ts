@@ -6,7 +6,7 @@ import type { PauseRecord, TraceRecord } from '../../src/schema/trace.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { currentWaits } from '../../src/views/cluster/waits.js';
 import { Activity } from '../../src/views/trace/activity.js';
-import { flightProgress } from '../../src/views/trace/flights.js';
+import { flightProgress, flightStateAgeMs } from '../../src/views/trace/flights.js';
 import { recentFigures } from '../../src/views/requests/shown-figures.js';
 import { recordsOf } from '../tui/picture/runs.js';
 
@@ -53,6 +53,15 @@ test('latencies and rates are those of the run without its pause', async () => {
   expect(plain.p99WaitMs).toBeGreaterThan(0);
   expect(trafficOf(withHour(records, answeredAtMs - 10, true), 12_000 + hourMs)).toEqual(plain);
   expect(trafficOf(withHour(records, answeredAtMs - 10, false), 12_000 + hourMs)).not.toEqual(plain);
+});
+
+test('a message is not overdue for the time in which its receiver was paused', async () => {
+  const cluster = folded(createClusterView(new Activity()), await recordsOf('run3', { untilMs: 2_500 }));
+  const oldest = () => [...(cluster.activity?.flights() ?? [])][0] ?? expect.fail('no message is on its way');
+  const ofReceiver = { ...header, kind: 'process', subject: oldest().to, subjectIncarnation: 1 } as const;
+  cluster.fold({ ...ofReceiver, atMs: 2_500, event: { type: 'paused' } });
+  cluster.fold({ ...ofReceiver, atMs: hourMs, event: { type: 'resumed' } });
+  expect(flightStateAgeMs(oldest(), cluster, hourMs)).toBe(0);
 });
 
 test("messages and timers' bars stand still in a pause, move with a step, and go on from there", async () => {

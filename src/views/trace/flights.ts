@@ -30,7 +30,7 @@ export type Flight = {
   readonly state: 'flying' | 'held' | 'lost';
   /** The copies that have yet to arrive: more than 1 if the message was duplicated, and 0 if it is lost. */
   readonly copies: number;
-  /** When the message got its state. */
+  /** When the message got its state. A flight begins again when its receiver resumes, as a real node's delay does. */
   readonly sinceMs: number;
   readonly fate: MessageFate;
 };
@@ -131,6 +131,9 @@ export class FlightsFold {
 
   #foldProcess({ subject, event, atMs }: ProcessRecord): void {
     if (event.type === 'spawned') this.exitedNodes.delete(subject);
+    if (event.type === 'resumed')
+      for (const [text, flight] of this.flights)
+        if (flight.to === subject && flight.state === 'flying') this.flights.set(text, { ...flight, sinceMs: atMs });
     if (event.type !== 'exited') return;
     this.exitedNodes.add(subject);
     for (const [text, { to, copies }] of this.flights)

@@ -215,6 +215,18 @@ describe('the differences that the manual names', () => {
       { gotFromStart: expect.any(Boolean) },
     ],
     [
+      'a stop of a paused node',
+      `pause $; stop $, restart $; ${last}`,
+      { life: 'ready paused exited ready' },
+      { life: 'ready paused resumed exited ready' },
+    ],
+    [
+      'a request, and a later entry of the same time',
+      `; cut $, send a, heal all; await a; ${last}`,
+      { got: 'a z' },
+      { got: expect.stringMatching(/^(a )?z$/) },
+    ],
+    [
       '"release all" and a paused node',
       `hold a; send a; await a; pause $; release all; resume $; ${last}`,
       { got: 'z', held: 'a' },

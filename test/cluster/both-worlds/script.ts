@@ -1,6 +1,6 @@
 /**
  * Runs a script in the simulator or on real processes. ";" separates its moments, and "," the commands of one moment.
- * `$` is the node under test. Beside the commands of a plan, a script has these, each at the end of its moment:
+ * `$` is the node under test. Beside the commands of a plan, a script has these, which wait at the end of their moment:
  *
  *   send NAME    makes a request, and waits for the answer. What the node is sent meanwhile is called NAME
  *   await NAME   waits until the node has got such a message, or a fault has struck one
@@ -59,7 +59,7 @@ async function prepare({ stage, text, by }: Script) {
     atMs: index * momentMs,
     actions: events.filter(({ atMs }) => atMs === index * momentMs).map(({ action }) => action),
     dueCount: events.filter(({ atMs }) => atMs <= index * momentMs).length,
-    sent: /send (\S+)/.exec(moment)?.[1],
+    sent: /send ([^\s,]+)/.exec(moment)?.[1],
     awaited: /await (\S+)/.exec(moment)?.[1],
     isInPause: moment.includes('in a pause'),
     goesOn: moment.includes('go on'),

@@ -42,7 +42,12 @@ function received(script: string): string {
     const [, verb, digits] = /^(\D*)(\d*)$/.exec(word) ?? [];
     const serial = Number(digits);
     const rules = rulesByVerb[verb ?? ''];
-    if (rules) receiver.setFaults({ seed: 1, rules, groups: [] }, serial || undefined);
+    if (rules)
+      receiver.setFaults({
+        type: 'faults',
+        settings: { seed: 1, rules, groups: [] },
+        ...(serial > 0 && { mark: serial }),
+      });
     else if (verb === 'release') receiver.releaseAll(serial);
     else if (verb === '' || verb === 'other')
       receive(encodeRuleMark(shared.cluster, { node: verb ? from : node, serial }));
