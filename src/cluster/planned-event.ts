@@ -115,9 +115,8 @@ export class LivePlan {
     if (!isPlainFault(action)) return this.#isSettled();
     if (isNetworkChange(action) || action.type === 'release') return true;
     const { control, supervisor } = this.parts;
-    // A user's code cannot be paused by force, so its process would end before the pause has begun.
     const kills = action.type === 'kill' || action.type === 'restart';
-    if (kills && supervisor.workerSlots.get(action.node)?.worker?.isPausing) return false;
+    if (kills && supervisor.workerSlots.get(action.node)?.worker?.isFinishingStep) return false;
     // A fault waits for no other node, since the hold would hide the time that a restart costs.
     return !control.isStartingOrEnding(action.node);
   }

@@ -56,6 +56,21 @@ test.each([
   expect(idleFaultWarnings(idleIn({ faults: timed(...commands) }))).toEqual([warning]);
 });
 
+test('a role is paused without a warning while the pause of one of its nodes is still beginning', () => {
+  const records: TraceRecord[] = [];
+  const preset = presetWith({ faults: timed('pause a1', 'pause acceptors') });
+  runPreset({ preset, seed: 1, createMachine, onRecord: (record) => void records.push(record) });
+  const plannedEvent = preset.events.findLastIndex(({ action }) => action.type === 'pause' && action.node === 1);
+  const refusal = { plannedEvent, skipped: { command: 'pause a1', reason: 'a1 is paused already' } };
+  const idle = new IdleFaults();
+  for (const record of records) {
+    if (record.kind === 'process' && record.event.type === 'paused' && record.subject === 1)
+      idle.fold({ ...record, kind: 'note', level: 'warning', text: '', ...refusal });
+    idle.fold(record.kind === 'run' ? { ...record, program: 'real', url: 'ws://127.0.0.1' } : record);
+  }
+  expect(idle.list()).toEqual([]);
+});
+
 test('a pause that real processes have neither refused nor begun has waited for a step', () => {
   const records: TraceRecord[] = [];
   const preset = presetWith({ faults: timed('pause a1', 'restart a1', 'pause a1') });

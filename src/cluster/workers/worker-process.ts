@@ -124,6 +124,11 @@ export class WorkerProcess {
     return this.#link !== null && !this.#hasExited;
   }
 
+  /** A user's code cannot be paused by force, so a kill would now come before its pause. */
+  get isFinishingStep(): boolean {
+    return this.isPausing && this.#runsUserCode;
+  }
+
   get isPausing(): boolean {
     return this.#endPauseWait !== null;
   }

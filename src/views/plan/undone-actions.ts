@@ -73,7 +73,7 @@ export class UndoneActions {
   /** Takes the word of real processes. Returns false if the action is not followed here. */
   refuse(action: PlannedAction, reason: string): boolean {
     const part = this.#parts.find((each) => each.action === action);
-    if (part !== undefined) part.refusal = { reason, isNeedless: this.#isNeedless(part) };
+    if (part !== undefined) part.refusal = { reason, isNeedless: this.#isNeedless(part) || this.#repeatsPause(part) };
     return part !== undefined;
   }
 
@@ -107,6 +107,14 @@ export class UndoneActions {
     const phase = this.#phaseOf(node);
     if (type === 'kill' || type === 'stop') return phase === 'down';
     return phase === 'paused' ? type === 'pause' : type === 'resume';
+  }
+
+  /** A real pause is recorded only once the node stands still, so a second one can be refused before that. */
+  #repeatsPause(part: Part): boolean {
+    if (part.action.type !== 'pause' || this.#phaseOf(part.node) !== 'up') return false;
+    return this.#parts
+      .slice(0, this.#parts.indexOf(part))
+      .some(({ action, node, refusal }) => action.type === 'pause' && node === part.node && refusal === null);
   }
 
   #phaseOf(node: NodeId): ProcessPhase {
