@@ -56,6 +56,23 @@ test.each([
   expect(idleFaultWarnings(idleIn({ faults: timed(...commands) }))).toEqual([warning]);
 });
 
+test.each(['cut a1', 'partition a1 | others'])('"%s" has acted if it strikes a waiting message in a pause', (fault) => {
+  const records: TraceRecord[] = [];
+  const preset = presetWith({ faults: timed(fault, 'heal') });
+  runPreset({ preset, seed: 1, createMachine, onRecord: (record) => void records.push(record) });
+  const header = { node: null, incarnation: 1, sequence: 0, atMs: 300 };
+  const message = { from: 0, incarnation: 1, step: 0, part: 0 };
+  const idleAfter = (change: 'paused' | 'resumed') => {
+    const idle = new IdleFaults();
+    idle.fold({ ...header, kind: 'pause', change, runningMs: 300, messageType: null });
+    for (const record of records) if (record.kind === 'run' || record.kind === 'faults') idle.fold(record);
+    idle.fold({ ...header, kind: 'fate', node: 1, message, fate: 'lost', delayMs: 0 } as TraceRecord);
+    return idle.list();
+  };
+  expect(idleAfter('paused')).toEqual([]);
+  expect(idleAfter('resumed')).toMatchObject([{ cause: 'no match' }]);
+});
+
 test('a role is paused without a warning while the pause of one of its nodes is still beginning', () => {
   const records: TraceRecord[] = [];
   const preset = presetWith({ faults: timed('pause a1', 'pause acceptors') });

@@ -70,6 +70,8 @@ type Watch = {
   activeRules: readonly FaultRule[];
   isPartitionActive: boolean;
   hasBegun: boolean;
+  /** In a pause of the cluster, a new fault also strikes the messages that were sent before it. */
+  hasBegunInPause?: boolean;
   hasMatch: boolean;
   hasFate: boolean;
 };
@@ -93,6 +95,7 @@ export class IdleFaults {
   #preset: Preset | null = null;
   readonly #runningTime = new RunningTime();
   #lastAtMs = 0;
+  #isPaused = false;
   readonly #clockRecords: TraceRecord[] = [];
   readonly #sentTypes = new Set<RuleMessageType>();
   /** The planned time of the latest entry of which the log has told. */
@@ -126,6 +129,7 @@ export class IdleFaults {
         break;
       case 'pause':
       case 'hold':
+        if (record.kind === 'pause') this.#isPaused = record.change !== 'resumed';
         this.#runningTime.fold(record);
         break;
       case 'pace':
@@ -251,6 +255,7 @@ export class IdleFaults {
       watch.activeRules = watch.rules.filter((rule) => inForce.has(JSON.stringify(rule)));
       watch.isPartitionActive = groups.length > 0 && isEqual(watch.groups, groups);
       watch.hasBegun ||= watch.isPartitionActive || watch.activeRules.length > 0;
+      if (watch.hasBegun) watch.hasBegunInPause ??= this.#isPaused;
     }
   }
 
@@ -282,7 +287,9 @@ export class IdleFaults {
   /** A simulation tells of a fate when the message is due, which may be after the fault's end. */
   #foldFate({ node: to, message: key, fate }: DeliveryFaultRecord): void {
     for (const watch of this.#watches) {
-      const rules = watch.hasMatch && watch.hasBegun ? watch.rules : watch.activeRules;
+      const mayBeStruck = fate === 'lost' && watch.hasBegunInPause === true;
+      watch.hasMatch ||= mayBeStruck && arePartitioned(watch.groups, key.from, to);
+      const rules = mayBeStruck || (watch.hasMatch && watch.hasBegun) ? watch.rules : watch.activeRules;
       const isOnLink = (rule: FaultRule): boolean => ruleMatches({ ...rule, types: null }, { key, to, type: 'json' });
       if (!rules.some((rule) => fateOf(rule) === fate && isOnLink(rule))) continue;
       watch.hasFate = true;
