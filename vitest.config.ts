@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { bindImports } from './test/bind-imports.js';
 import { freshBuild } from './test/fresh-build.js';
+import { LongFilesFirst } from './test/long-files-first.js';
 import { isLong } from './test/seeds.js';
 import { ShortReport } from './test/short-report.js';
 
@@ -76,6 +77,7 @@ export default defineConfig({
   test: {
     maxWorkers: availableParallelism(),
     reporters: [new ShortReport()],
+    sequence: { sequencer: LongFilesFirst },
     // One test has to call vitest's own console, and gives it an empty line.
     onConsoleLog: (text) => text.trim() !== '',
     coverage: { include: ['src/**/*.{ts,tsx}'], reporter: ['text-summary', 'html'], reportOnFailure: true },

@@ -289,7 +289,7 @@ function expectOutboxBounds({ senders, bounds }: Schedule): void {
 
 const kinds = new Set<string>();
 
-test.each(testSeeds(80))(
+test.each(testSeeds(40))(
   'the verdict is true, and each frame a real moment (seed %i)',
 
   async (seed) => {

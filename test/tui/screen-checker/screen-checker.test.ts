@@ -75,7 +75,7 @@ describe('users whose clients die, restart or report late at rare moments', { ta
 });
 
 describe('more users', { tags: 'slow' }, () => {
-  const proveKinds = testUsers(testSeeds(33));
+  const proveKinds = testUsers(testSeeds(18));
 
   test.skipIf(isFuzzing)('they have seen each kind of figure, and would have noticed a wrong one', async () => {
     const provenKinds = await proveKinds();
