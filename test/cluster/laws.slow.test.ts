@@ -156,9 +156,13 @@ test('once a pause is asked for, slow code takes at most two more steps, and the
   const askedAtMs = user.session.nowMs();
   await answer;
   await user.until(processEvent(node, 'paused'));
-  expect(steps().filter(({ atMs }) => atMs > askedAtMs).length).toBeLessThanOrEqual(2);
+  const pausedUntilMs = Math.floor(user.session.nowMs());
   await user.ask({ type: 'resume', node });
-  await user.until(() => steps().length > 30);
+  const resumed = await user.until(processEvent(node, 'resumed'));
+  // Steps that share a sync are recorded together, so only the clock that they read shows when they began.
+  const beginnings = () => steps().flatMap((step) => clockMsOf(step) ?? []);
+  await user.until(() => steps().length > 30 && beginnings().some((ms) => ms > resumed.atMs));
+  expect(beginnings().filter((ms) => ms > askedAtMs && ms < pausedUntilMs).length).toBeLessThanOrEqual(2);
   const parts = steps().flatMap(({ cause }) => (cause?.step === 0 ? cause.part : []));
   expect(parts).toEqual(Array.from({ length: 30 }, (_, part) => part));
   expect(brokenLaws(user.records)).toEqual([]);
