@@ -15,7 +15,7 @@ type GeneralOption = keyof RunOptions;
 type RunKind = {
   /** Completes the sentence "it has no effect on". */
   readonly name: string;
-  /** The general options that act. */
+  /** The general options that act, or that the command refuses itself. */
   readonly uses: readonly GeneralOption[];
   /** The command's own options that do not act. */
   readonly ignores?: readonly string[];
@@ -63,7 +63,7 @@ function presetKind({ first, general }: Call): RunKind {
   if (!isHeadless(general)) return dashboard('a cluster', 'sim', 'paused', ...presetOptions);
   if (general.sim !== true && !hasSteps) return shownRun('a cluster', general, 'sim', ...presetOptions);
   const { name, uses } = simKind({ first, general, own: {} });
-  return { name, uses: ['sim', 'headless', ...uses] };
+  return { name, uses: ['sim', 'headless', ...(general.sim === true ? (['netem'] as const) : []), ...uses] };
 }
 
 const sweepOptions = ['keepGoing', 'repeatEvery', 'cores', 'shard', 'report'] as const;
@@ -126,7 +126,9 @@ const paxosExploreOptions = [
 
 const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Promise<RunKind> } = {
   tour: ({ first }) =>
-    first === 'practice' ? dashboard('the practice', 'seed') : dashboard('the tour', ...presetOptions),
+    first === 'practice'
+      ? dashboard('the practice', 'headless', 'json', 'seed')
+      : dashboard('the tour', 'headless', 'json', 'paused', ...presetOptions),
   ask: ({ general }) =>
     isHeadless(general)
       ? { name: 'a printed answer', uses: ['headless', 'json'], ignores: ['withoutRule'] }
@@ -134,7 +136,7 @@ const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Pr
   lecture: ({ first, own, general }) => {
     if (first === undefined) return list('lectures');
     if (own.figures !== undefined || own.handout !== undefined) return { name: 'the export of a lecture', uses: [] };
-    return isHeadless(general) ? { name: 'the text of a lecture', uses: ['headless'] } : dashboard('a lecture');
+    return isHeadless(general) ? { name: 'the text of a lecture', uses: ['headless', 'json'] } : dashboard('a lecture');
   },
   play: ({ first, own, general }) => {
     const printed = own.print === true ? ({ headless: true } as const) : {};
@@ -161,7 +163,10 @@ const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Pr
       ? { name: 'the check of a recording', uses: ['json', ...ownApp(general)] }
       : { name: "the check of a course project's files", uses: ['json'] },
   why: ({ general }) => ({ name: '"why"', uses: ['json', ...ownApp(general)] }),
-  export: ({ own }) => ({ name: `an export as ${String(own.as)}`, uses: own.as === 'text' ? ['ascii'] : [] }),
+  export: ({ own }) => ({
+    name: `an export as ${String(own.as)}`,
+    uses: own.as === 'text' ? ['ascii', 'logLevel'] : [],
+  }),
   sim: simKind,
   explore: ({ first }) =>
     first === undefined
@@ -173,7 +178,8 @@ const kindsByCommand: { readonly [command: string]: (call: Call) => RunKind | Pr
     ignores: [
       ...overridden(call, { replica_id: 'id', config_path: 'config', log_dir: 'logDir' }),
       ...overridden(call, { skip_slot: 'skipSlot', msg_loss: 'loss' }),
-      ...(isChat(call) ? [] : ['logDir', 'log_dir']),
+      // Without --storage, the disk lies beside the log folder.
+      ...(isChat(call) || call.own.storage === undefined ? [] : ['logDir', 'log_dir']),
     ],
   }),
   client: (call) => ({

@@ -1,6 +1,7 @@
 /**
  * No option is ignored in silence: each option in the definition of a command is tried with each of its kinds of run.
- * It must change what the run does, or be named on stderr. A new command or option fails until it has a row here.
+ * It must change what the run does, or be named on stderr, and never both. A new command or option fails until it has
+ * a row here.
  */
 // @module-tag slow
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -39,7 +40,7 @@ const kinds: readonly Kind[] = [
   { words: 'in/log.yaml --headless' },
   { words: 'in/log.yaml --json', elsewhere: '--headless' },
   { words: 'in/log.yaml --sim --headless' },
-  { words: 'tour 1', elsewhere: '--set --pace --app --seed --record --netem' },
+  { words: 'tour 1', elsewhere: '--set --pace --app --seed --record --netem --paused' },
   { words: 'ask 45' },
   { words: 'ask 45 --headless' },
   { words: 'lecture' },
@@ -251,8 +252,8 @@ function sampleOf({ long = '', required, argChoices }: Option): readonly string[
 /** These options make another kind of run, which starts threads or needs the built page, and has a row of its own. */
 const otherKinds = ['--seeds', '--handout', '--as'];
 
-/** Returns the options that neither change the run nor are called ignored. */
-async function silentOptionsOf({ words: text, reaching, elsewhere = '' }: Kind): Promise<readonly string[]> {
+/** Returns the options that change nothing in silence, and those that are called ignored but change the run. */
+async function misleadingOptionsOf({ words: text, reaching, elsewhere = '' }: Kind): Promise<readonly string[]> {
   const words = wordsOf(text);
   const plain = await observe(words, reaching !== undefined);
   expect(plain.code, plain.stderr).not.toBe(2);
@@ -261,18 +262,23 @@ async function silentOptionsOf({ words: text, reaching, elsewhere = '' }: Kind):
   // --no-ascii is the other value of --ascii.
   const skipped = ['--version', '--no-ascii', ...words];
   const options = new Set([...program.options, ...commandOf(words).options]);
-  const silent: string[] = [];
+  const changesRun = async (...given: readonly Option[]): Promise<boolean> =>
+    reaching === undefined && (await observe([...words, ...given.flatMap(sampleOf)], false)).deeds !== plain.deeds;
+  const calledIgnored: Option[] = [];
+  const misleading: string[] = [];
   for (const option of options) {
     const { long = '' } = option;
     if (skipped.includes(long)) continue;
-    const given = [...words, ...sampleOf(option)];
-    const parsed = await observe(given, true);
+    const parsed = await observe([...words, ...sampleOf(option)], true);
     expect(parsed.code, parsed.stderr).toBe(0);
-    if (parsed.ignored.includes(long) || `${reaching ?? otherKinds.join(' ')} ${elsewhere}`.split(' ').includes(long))
-      continue;
-    if (reaching !== undefined || (await observe(given, false)).deeds === plain.deeds) silent.push(long);
+    if (parsed.ignored.includes(long)) calledIgnored.push(option);
+    else if (`${reaching ?? otherKinds.join(' ')} ${elsewhere}`.split(' ').includes(long)) continue;
+    else if (!(await changesRun(option))) misleading.push(long);
   }
-  return silent;
+  // One run with all of them is enough, unless it differs.
+  if (await changesRun(...calledIgnored))
+    for (const option of calledIgnored) if (await changesRun(option)) misleading.push(option.long ?? '');
+  return misleading;
 }
 
 test('every command has a row', () => {
@@ -280,13 +286,21 @@ test('every command has a row', () => {
   expect(program.commands.filter((command) => !covered.has(command)).map((command) => command.name())).toEqual([]);
 });
 
-test.each(kinds)('$words: every option acts, or is called ignored', async (kind) => {
-  expect(await silentOptionsOf(kind)).toEqual([]);
+test.each(kinds)('$words: every option either acts or is called ignored', async (kind) => {
+  expect(await misleadingOptionsOf(kind)).toEqual([]);
 });
 
 test('an option that changes nothing and says nothing is found', async () => {
-  expect(await silentOptionsOf({ words: 'in/log.yaml --json' })).toEqual(['--headless']);
-  expect(await silentOptionsOf({ words: 'node', reaching: '--disk' })).toEqual(['--script']);
+  expect(await misleadingOptionsOf({ words: 'in/log.yaml --json' })).toEqual(['--headless']);
+  expect(await misleadingOptionsOf({ words: 'node', reaching: '--disk' })).toEqual(['--script']);
+});
+
+test.each([
+  ['tour --paused', []],
+  ['replica --app bank --log-dir out/logs', []],
+  ['replica --app bank --log-dir out/logs --storage memory', ['--log-dir']],
+])('%s: an option that acts later, or indirectly, is not called ignored', async (words, ignored) => {
+  expect((await observe(wordsOf(words), true)).ignored).toEqual(ignored);
 });
 
 test('an ignored option gets one line, and the command runs as without it', async () => {

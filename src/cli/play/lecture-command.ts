@@ -72,8 +72,10 @@ export function addLectureCommand(
           exitWithUsageError(`name the lecture that you want to export; run "${ownCommand} lecture" for a list`),
         );
       else if (name === undefined) setExitCode(await printLectures(installation, options.json === true));
-      else if (isWriting || isHeadless(options)) setExitCode(await writeLecture(name, own, installation));
-      else {
+      else if (isWriting || isHeadless(options)) {
+        if (!isWriting && options.json === true) printNotice('a lecture has no JSON form, so --json prints its text');
+        setExitCode(await writeLecture(name, own, installation));
+      } else {
         const { showTarget } = await import('../dashboard/dashboard.js');
         const { readLecture } = await import('../scenarios/lecture.js');
         // The notes stay on the terminal, where they are seen when the lecture ends.
