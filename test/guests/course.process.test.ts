@@ -119,7 +119,15 @@ inPrivate.concurrent('the mistake of an incorrect program is reported', () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');
     const recording = path.join(folder, 'withdrawn.ndjson');
-    const program = start([...wordsFor(programs), '--time-limit', '500', '--record', recording]);
+    const program = start([
+      ...wordsFor(programs),
+      '--log-level',
+      'warning',
+      '--time-limit',
+      '500',
+      '--record',
+      recording,
+    ]);
     const [warning] = await program.waitFor(/l\d received \d+ messages but has printed nothing yet.*/);
     expect(warning).toContain('perhaps it is waiting for a lost message');
     expect(warning).not.toContain('PYTHON');
