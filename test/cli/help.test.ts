@@ -70,11 +70,22 @@ describe("another system's command line", () => {
     [['replicas', '--msg_loss=5', '--headless'], 'replicas --set loss=5% --headless'],
     [['driver.py', '--f', '1', '--config_path', 'c.txt', '--skip_slot', '-1'], 'c.txt --set f=1'],
     [['sim', '6'], 'sim simulation --seed 6'],
+    [['multicast-loss', '50', '--headless'], 'multicast-loss --set values=50 --headless'],
+    [['multi_paxos', '--headless'], 'sim simulation'],
+    [['sim', 'multi_paxos', '6'], 'sim simulation --seed 6'],
+    [['sim', 'simulation', '6'], 'sim simulation --seed 6'],
+    [['manual_server.py', '--headless'], 'replica --id 0 --config config.txt'],
+    [['./learner.sh', '2', 'my.conf'], 'course learner 2 my.conf'],
     [['STRESS TEST 0', '--headless'], 'stress'],
     [['STRESS', 'TEST', '0'], 'stress'],
   ])('%j is answered with ours', async (typed, ours) => {
     const { code, stderr } = await runHere(...typed);
     expect([code, stderr.split('run: paxos-tui ')[1]]).toEqual([2, `${ours}\n`]);
+  });
+
+  test('the suggested line runs as it is printed', async () => {
+    const [, ours = ''] = (await runHere('sim', 'multicast', '3')).stderr.trim().split('run: paxos-tui ');
+    expect(await runHere(...ours.split(' '))).toMatchObject({ code: 0, stdout: expect.stringContaining('6 values') });
   });
 
   test('run2.sh is the preset run2 where there is no such file', async () => {

@@ -117,6 +117,7 @@ function unsupportedProgramReason(file: string, text: string): string | null {
     'clidriver.py': `Give paxos-tui the shell script that starts this program, as in "${ownCommand} run.sh"`,
     'driver.py': `Give paxos-tui the config file with the list of replicas instead, as in "${ownCommand} config.txt"`,
     'manual_replica.py': `To start a replica, run "${ownCommand} replica --id 0 --config config.txt"`,
+    'manual_server.py': `To start a replica, run "${ownCommand} replica --id 0 --config config.txt"`,
     'manual_client.py': `To start a client, run "${ownCommand} client --config config.txt"`,
   }[name];
   const other =

@@ -52,25 +52,44 @@ function ourWordsFor(words: readonly string[]): readonly string[] | null {
   if (setting !== undefined) return [setting];
   if (words.length === 1 && /^run[23]?\.sh$/.test(program)) return [program.replace('.sh', '')];
   if (courseScripts.has(program) && !rest.some((word) => word.startsWith('-'))) return courseWords(program, rest);
+  const numbered = numberedPresetWords(words);
+  if (numbered !== null) return numbered;
   switch (program) {
+    case 'multi_paxos':
+      return ['sim', ...(numberedPresetWords(['simulation', ...rest]) ?? ['simulation'])];
+    case 'acceptor.sh':
+    case 'proposer.sh':
+    case 'learner.sh':
+    case 'client.sh':
+      return ['course', program.replace('.sh', ''), ...(rest.length === 0 ? ['1', 'paxos.conf'] : rest)];
     case 'check_all.sh':
       return ['check', '--course', 'learn1', 'learn2', '--proposed', 'prop1', 'prop2'];
     case 'condriver.py':
     case 'clidriver.py':
       return ['run'];
     case 'manual_replica.py':
+    case 'manual_server.py':
       return ['replica', ...(rest.length === 0 ? ['--id', '0', '--config', 'config.txt'] : rest)];
     case 'manual_client.py':
       return ['client', ...(rest.length === 0 ? ['--config', 'config.txt'] : rest)];
     case 'driver.py':
       return driverWords(rest) ?? ['multiple-clients-multiple-requests'];
     case 'sim': {
-      const ours = driverWords(rest);
+      if (rest[0] === 'multi_paxos') return ourWordsFor(rest);
+      const ours = numberedPresetWords(rest) ?? driverWords(rest);
       return ours === null ? null : ['sim', ...ours];
     }
     default:
       return driverWords(words);
   }
+}
+
+/** Translates `PRESET NUMBER`. The original of `simulation` takes a seed there, and the course's scripts a count. */
+function numberedPresetWords([preset = '', number = '', ...options]: readonly string[]): readonly string[] | null {
+  if (!/^\d+$/.test(number) || options[0]?.startsWith('-') === false) return null;
+  if (preset === 'simulation') return [preset, '--seed', number, ...options];
+  const isOfCourse = [...courseScripts.values()].some((script) => script.preset === preset);
+  return isOfCourse ? [preset, '--set', `values=${number}`, ...options] : null;
 }
 
 /** Returns our preset for a test script of the course, which is known by the name of its file. */
