@@ -34,7 +34,7 @@ export function readPreset(
   overrides: readonly string[] = [],
 ): Preset {
   const given = typeof preset === 'string' ? readPresetFile(preset, presetsFolder) : presetOfData(preset);
-  if (given.ok && given.warnings !== undefined) process.emitWarning(given.warnings);
+  if (given.ok && given.warnings !== undefined) warn(given.warnings);
   const read = given.ok ? applyOverrides(given.uncheckedPreset, overrides) : given;
   if (!read.ok) throw new TypeError(read.reason);
   const { data, locationOf } = read.uncheckedPreset;

@@ -14,7 +14,7 @@ const groups = {
   acceptors: { address: '239.0.0.1', port: 7000 },
   learners: { address: '239.0.0.1', port: 8000 },
 };
-const plain = { groups, interface: null, timeoutSeconds: null, ignoredLines: [] };
+const plain = { groups, interface: null, ignoredLines: [] };
 
 describe('a file of the course is read', () => {
   test.each([
@@ -40,7 +40,16 @@ describe('a file of the course is read', () => {
         ],
       },
     ],
-    ['with a timeout', `${conf}timeout 0.1\n`, { ...plain, timeoutSeconds: 0.1 }],
+    [
+      'with a timeout',
+      `${conf}timeout 0.1\n`,
+      {
+        ...plain,
+        ignoredLines: [
+          { lineNumber: 5, reason: '"timeout" is ignored: the clients of paxos-tui need no pause between values' },
+        ],
+      },
+    ],
     ['with an interface', `interface 10.0.0.5\n${conf}`, { ...plain, interface: '10.0.0.5' }],
     [
       'with a group for each role, all at one port',

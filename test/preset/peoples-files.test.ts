@@ -449,3 +449,24 @@ describe('an invalid hosts file is refused with the line number', () => {
     });
   });
 });
+
+const conf = ['clients', 'proposers', 'acceptors', 'learners']
+  .map((role, at) => `${role} 239.0.0.1 500${at}\n`)
+  .join('');
+
+test.each([
+  ['paxos.conf:5: "timeout" is ignored', 'paxos.conf', conf, `${conf}timeout 0.1`],
+  ['paxos.conf:1: the unknown setting "timout"', 'paxos.conf', conf, `timout 0.1\n${conf}`],
+  ['run.sh:14: "true" or "false"', 'run.sh', script, script.replace(/condriver.py [12]/g, '$& true')],
+])('a setting without an effect gets one warning, and changes nothing: %s', async (warning, name, plain, text) => {
+  const file = path.join(folder, name);
+  const read = async (content: string) => {
+    await writeFile(file, content);
+    const warnings: string[] = [];
+    const warn = (sentences: string): void => void warnings.push(...sentences.split('\n'));
+    return { loaded: await loadPreset(file, { presetsFolder: 'presets', overrides: [], seed: 1, warn }), warnings };
+  };
+  const { loaded, warnings } = await read(plain);
+  expect([loaded.ok, warnings]).toEqual([true, []]);
+  expect(await read(text)).toEqual({ loaded, warnings: [expect.stringContaining(warning)] });
+});

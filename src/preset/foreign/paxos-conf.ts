@@ -1,7 +1,7 @@
 /**
  * Parses the paxos.conf of an atomic broadcast. The file has a line `ROLE GROUP PORT` for each role, in any order. Two
- * lines are optional: `timeout SECONDS` is the longest pause of a client between values, and `interface ADDRESS` names
- * a network interface.
+ * lines are optional: `interface ADDRESS` names a network interface, and `timeout SECONDS` is a pause between a
+ * client's values, which our clients do not need.
  *
  * The format comes from a university course, and the spelling of roles varies between its editions: Clients, CLIENTS,
  * client and clients=239.0.0.1:5000 are all accepted.
@@ -15,8 +15,7 @@ type PaxosConf = {
   readonly groups: { readonly [Name in GroupName]: MulticastGroup };
   /** The IPv4 address of the interface; null if the file has none. */
   readonly interface: string | null;
-  readonly timeoutSeconds: number | null;
-  /** A warning for each line that is ignored because its key is unknown. */
+  /** A warning for each line that has no effect. */
   readonly ignoredLines: readonly Mistake[];
 };
 
@@ -80,12 +79,14 @@ const splitLine = (line: string): readonly string[] =>
     .replace(/(\s\d+\.\d+\.\d+\.\d+):(?=\d+$)/, '$1 ')
     .split(/\s+/);
 
-function buildPaxosConf(lines: ReadonlyMap<ConfKey, ConfLine>, ignoredLines: readonly Mistake[]): PaxosConfResult {
+const unusedTimeoutReason = '"timeout" is ignored: the clients of paxos-tui need no pause between values';
+
+function buildPaxosConf(lines: ReadonlyMap<ConfKey, ConfLine>, unknownLines: readonly Mistake[]): PaxosConfResult {
   const groups = new Map<GroupName, MulticastGroup>();
   for (const name of groupNames) {
     const line = lines.get(name);
     if (line === undefined) {
-      return { ok: false, mistakes: [{ lineNumber: null, reason: missingRoleReason(name, lines, ignoredLines) }] };
+      return { ok: false, mistakes: [{ lineNumber: null, reason: missingRoleReason(name, lines, unknownLines) }] };
     }
     const group = groupOfLine(line);
     const twin = [...groups].find(([, other]) => other.address === group.address && other.port === group.port);
@@ -96,12 +97,12 @@ function buildPaxosConf(lines: ReadonlyMap<ConfKey, ConfLine>, ignoredLines: rea
       );
     groups.set(name, group);
   }
-  const timeout = lines.get('timeout')?.words[1];
+  const timeout = lines.get('timeout');
+  const unused = timeout === undefined ? [] : [{ lineNumber: timeout.lineNumber, reason: unusedTimeoutReason }];
   const conf: PaxosConf = {
     groups: Object.fromEntries(groups) as PaxosConf['groups'],
     interface: lines.get('interface')?.words[1] ?? null,
-    timeoutSeconds: timeout === undefined ? null : Number(timeout),
-    ignoredLines,
+    ignoredLines: [...unknownLines, ...unused].sort((a, b) => (a.lineNumber ?? 0) - (b.lineNumber ?? 0)),
   };
   return { ok: true, conf };
 }

@@ -4,11 +4,13 @@ import { parseReplicasConfig } from './config-file.js';
 import { pythonCourseReason } from './file-kind.js';
 import { type HostsFile, type HostsLine, parseHostsFile } from './hosts-file.js';
 import { mistakesOfLaunches, readRunScript } from './run-script.js';
+import type { Launch } from './script-processes.js';
 import {
   type DataPath,
   formatMistakes,
   type Mistake,
   fileAndLine,
+  type UncheckedPreset,
   type UncheckedPresetResult,
 } from '../shapes/problem.js';
 import { readPaxosConf } from './paxos-conf.js';
@@ -59,10 +61,14 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
       file,
       (key === 'clients' ? ofClients : key === 'faults' ? faults : [])[Number(index)]?.lineNumber ?? null,
     );
-  const uncheckedPreset = { data, locationOf };
-  return warning === undefined
-    ? { ok: true, uncheckedPreset }
-    : { ok: true, uncheckedPreset, warnings: formatMistakes(file, warnings) };
+  return validFile(file, { data, locationOf }, [...warnings, ...unusedFlagWarnings(launches)]);
+}
+
+/** A script that gives one node a flag gives it to all, so one warning is enough. */
+function unusedFlagWarnings(launches: readonly Launch[]): readonly Mistake[] {
+  const first = launches.find(({ hasFlag }) => hasFlag);
+  const reason = `"true" or "false" after a node's id is ignored: the nodes of paxos-tui have no such switch`;
+  return first === undefined ? [] : [{ lineNumber: first.lineNumber, reason }];
 }
 
 const hourMs = 3_600_000;
@@ -112,7 +118,7 @@ export function readConfigFile(text: string, file: string, wishedF: number | nul
 export function readPaxosConfFile(text: string, file: string): UncheckedPresetResult {
   const read = readPaxosConf(text);
   if (!read.ok) return invalidFile(file, read.mistakes);
-  const { groups, interface: address } = read.conf;
+  const { groups, interface: address, ignoredLines } = read.conf;
   const written = (name: GroupName): string => `${groups[name].address} ${groups[name].port}`;
   const data: PresetInput<'broadcast'> = {
     title: 'An atomic broadcast set up by your paxos.conf',
@@ -132,7 +138,7 @@ export function readPaxosConfFile(text: string, file: string): UncheckedPresetRe
     },
     expect: { outcome: 'learned', within: '10s' },
   };
-  return { ok: true, uncheckedPreset: { data, locationOf: () => file } };
+  return validFile(file, { data, locationOf: () => file }, ignoredLines);
 }
 
 function presetOfHostsFile(
@@ -158,6 +164,16 @@ function presetOfHostsFile(
 
 const nodeCountsTitle = (...roles: readonly [count: number, noun: string][]): string =>
   roles.map(([count, noun]) => formatQuantity(count, noun)).join(', ');
+
+const validFile = (
+  file: string,
+  uncheckedPreset: UncheckedPreset,
+  warnings: readonly Mistake[],
+): UncheckedPresetResult => ({
+  ok: true,
+  uncheckedPreset,
+  ...(warnings.length === 0 ? {} : { warnings: formatMistakes(file, warnings) }),
+});
 
 const invalidFile = (file: string, mistakes: readonly Mistake[]): UncheckedPresetResult => ({
   ok: false,

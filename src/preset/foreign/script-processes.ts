@@ -9,6 +9,8 @@ export type Launch = Invocation & {
   readonly id: number;
   /** The value that a client submits, and the proposer to send it to. Null if the process is not a client. */
   readonly client: { readonly value: string; readonly proposerIndex: number } | null;
+  /** Whether a node is given true or false after its id, as in older scripts. */
+  readonly hasFlag: boolean;
   /** The process id that `pgrep` prints. */
   readonly pid: string;
 };
@@ -200,7 +202,7 @@ function matcherOf(name: string, words: readonly string[]): Signal['hits'] {
  * Parses `condriver.py ID` (a node) or `clidriver.py ID VALUE PROPOSER` (a client), or says what is wrong. In older
  * scripts, a node has an extra true or false, and a client may lack PROPOSER.
  */
-function parseDriverWords(words: readonly string[]): Pick<Launch, 'id' | 'client'> | string {
+function parseDriverWords(words: readonly string[]): Pick<Launch, 'id' | 'client' | 'hasFlag'> | string {
   const [driver = '', id = '', value, proposer = '0', ...others] = words;
   if (!words.slice(1).every(isKnown))
     return 'only running the script would give the arguments in this line; write them as plain words';
@@ -209,7 +211,11 @@ function parseDriverWords(words: readonly string[]): Pick<Launch, 'id' | 'client
     ? words.length <= 3 && /^(?:true|false)$/i.test(value ?? 'true')
     : value !== undefined && value !== '' && /^\d{1,6}$/.test(proposer) && others.length === 0;
   if (fits && /^\d{1,4}$/.test(id))
-    return { id: Number(id), client: isNode ? null : { value: value ?? '', proposerIndex: Number(proposer) } };
+    return {
+      id: Number(id),
+      client: isNode ? null : { value: value ?? '', proposerIndex: Number(proposer) },
+      hasFlag: isNode && value !== undefined,
+    };
   const expected = isNode ? 'condriver.py ID' : 'clidriver.py ID VALUE PROPOSER';
   return `expected "${expected}", found "${words.join(' ').replaceAll(unknownText, '...').slice(0, 60)}"`;
 }
