@@ -92,6 +92,7 @@ describe("another system's command line", () => {
     const load = (name: string) => loadPreset(name, { presetsFolder: 'presets', overrides: [], seed: 1 });
     expect(await load('run2.sh')).toEqual(await load('run2'));
     expect(await load('run4.sh')).toMatchObject({ ok: false });
+    expect(await load('./run2.sh')).toMatchObject({ reason: expect.stringMatching(/no such preset or file.* run2$/) });
   });
 });
 
