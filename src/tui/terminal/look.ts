@@ -125,30 +125,24 @@ export function messagePaint(state: MessageState): Paint {
 
 export type Glyphs = {
   readonly horizontalLine: string;
-  readonly verticalLine: string;
   readonly arrow: string;
   readonly pointer: string;
   readonly dot: string;
-  readonly noValue: string;
   /** Characters for the bars of a chart, from the lowest to the highest. */
   readonly sparkLevels: string;
 };
 
 export const unicodeGlyphs: Glyphs = {
   horizontalLine: '─',
-  verticalLine: '│',
   arrow: '→',
   pointer: '›',
   dot: '·',
-  noValue: '–',
   sparkLevels: '▁▂▃▄▅▆▇█',
 };
 export const asciiGlyphs: Glyphs = {
   horizontalLine: '-',
-  verticalLine: '|',
   arrow: '>',
   pointer: '>',
   dot: '-',
-  noValue: '-',
   sparkLevels: '___===##',
 };

@@ -57,9 +57,8 @@ export type NodeOutcome = {
 
 export type NodeStates = {
   readonly stateTable: InternTable<NodeState>;
-  /** For each state id, the id of that state's history in `historyTable`. */
+  /** For each state id, the id of that state's history. Equal histories have the same id. */
   readonly historyIds: number[];
-  readonly historyTable: InternTable<NodeHistory>;
   initialStateOf(seat: NodeId): number;
   stepNode(state: number, input: Input): NodeOutcome;
   /**
@@ -109,7 +108,6 @@ export function createNodeStates(options: Options): NodeStates {
   return {
     stateTable,
     historyIds,
-    historyTable,
     toSerializable: (state) => ({ ...state, node: serializableNodeOf(state.node) }),
     addSerializable: (state) =>
       add({ ...state, node: restoreSerializableNode(state.node, startNode(options, state.id, [], 1).node) }),
