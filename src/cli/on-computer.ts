@@ -32,6 +32,7 @@ export function installationAt(codeUrl: string): Installation {
       return (await import('./run/headless.js')).runPresetHeadless(name, options, installation);
     },
     listUserEntries: async () => (await import('./dashboard/user-entries.js')).listUserEntries(),
+    listRunningClusters: async () => (await import('./dashboard/user-entries.js')).runningClusterEntries(),
     createLivePacking,
     guardTerminal: async () => (await import('./dashboard/terminal-guard.js')).guardTerminal(installation),
   };

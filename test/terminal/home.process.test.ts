@@ -104,7 +104,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   });
 });
 
-test('attach finds a running cluster without its address, and the cluster survives the detach', async () => {
+test('attach finds a running cluster without its address; it survives the detach, and is listed until it ends', async () => {
   const env = { TMPDIR: folder };
   const size = { columns: 100, rows: 30 };
   const first = openProgram(['run', '--pace', 'full'], size, env);
@@ -114,9 +114,11 @@ test('attach finds a running cluster without its address, and the cluster surviv
     await terminal.until(/DECIDED 210/);
     terminal.press('P');
     await terminal.until(/Running now +run /);
+    await first.until(/1 of 1 acceptor up/);
+    await first.close();
+    await terminal.untilNot(/Running now/);
     terminal.press('q');
     expect(await terminal.exited).toBe(0);
-    await first.until(/1 of 1 acceptor up/);
   } finally {
     await terminal.close();
     await first.close();

@@ -34,6 +34,7 @@ export type Computer = {
   runHeadless(name: string, options: RunOptions): Promise<number>;
   /** The home screen's entries for the user's files and running clusters. */
   listUserEntries(): Promise<readonly HomeEntry[]>;
+  listRunningClusters(): Promise<readonly HomeEntry[]>;
   readonly createLivePacking: typeof createLivePacking;
   guardTerminal(): Promise<OrphanGuard>;
 };

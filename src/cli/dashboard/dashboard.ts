@@ -94,6 +94,7 @@ async function startDashboard(
     initialContent,
     homeEntries: builtInEntries(presets, sketches),
     loadHomeEntries: () => loadAllEntries(presets, installation),
+    listRunningClusters: installation.computer?.listRunningClusters,
     openTarget: targets.open,
     runSaver: async (wish, run) =>
       (await import('./run-saver.js')).createRunSaver(installation, targets.runOverridesOf)(wish, run),

@@ -37,7 +37,7 @@ export async function listUserEntries(): Promise<readonly HomeEntry[]> {
 }
 
 /** Returns the running clusters that this user has started in other terminals. */
-async function runningClusterEntries(): Promise<readonly HomeEntry[]> {
+export async function runningClusterEntries(): Promise<readonly HomeEntry[]> {
   const heads = await Promise.all(
     (await findRunningClusters()).map(async ({ url, tracePath }) => ({ url, run: await readRunRecord(tracePath) })),
   );

@@ -7,6 +7,7 @@ import { openInput, type State, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
 import type { InitialContent, OpenRunResult } from './content.js';
 import type { CommandContext } from './context.js';
+import { refreshHomeEntries } from './home-entries.js';
 import { beginRun, closeRun } from './open-run.js';
 
 const readCheckIntervalMs = 100;
@@ -154,18 +155,6 @@ function showEvidenceOnceRead(context: CommandContext): void {
       effect: (state, facts) => ({ state: openAtViolation(state, facts), commands: [] }),
     });
   }, readCheckIntervalMs);
-}
-
-/**
- * Reloads the home screen's entries, such as scenarios, deliberately broken versions of Paxos, and recordings. This
- * runs each time the home screen opens, once the screen is visible.
- */
-async function refreshHomeEntries({ store, loadHomeEntries, onError }: CommandContext): Promise<void> {
-  try {
-    store.dispatch({ type: 'offered', entries: await loadHomeEntries() });
-  } catch (error) {
-    onError(error);
-  }
 }
 
 const withProblem = (state: State, problem: string): State =>
