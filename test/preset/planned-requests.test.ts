@@ -232,6 +232,7 @@ test.each<[string, Entry, string, ...string[]]>([
   ['multicast', '1s members add 3', 'only in a replicated log'],
   ['replicas', '1s next decree', 'only for single decrees'],
   ['replicas', '1s propose 99', 'not an operation'],
+  ['replicas', '1s propose set y 8', 'Try: propose put y 8'],
   ['replicas', '1s members add r9', 'no replica r9'],
   ['replicas', '1s load off 3b', 'only clients may follow'],
   ['replicas', '1s resume leader', 'paused node is never'],

@@ -17,7 +17,7 @@ import { formatQuantity } from '../../views/words/words.js';
 import type { AnsweredRequest, ClientListener, ClientOptions, StandaloneClient } from './standalone-client.js';
 import {
   commandProblem,
-  hiddenCauseOf,
+  adviceFor,
   isShutdownCommand,
   refusedDatagramText,
   replicaAddressesText,
@@ -52,8 +52,8 @@ export async function runInteractiveClient(
       if (isLeaving) return;
       followed?.handleOwnMessage(answer);
       promptOutput.print(formatAnsweredRequest(answer, promptOutput.dim));
-      const cause = hiddenCauseOf(answer);
-      if (cause !== null) promptOutput.print(cause);
+      const advice = adviceFor(answer, client.app);
+      if (advice !== null) promptOutput.print(advice);
     },
     onBackgroundAnswer: (operation, result) => followed?.handleAnswer(operation, result),
     onRefused: (reason) => promptOutput.print(reason),

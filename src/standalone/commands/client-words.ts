@@ -2,6 +2,7 @@
 import type { AppName } from '../../paxos/settings/app.js';
 import type { RefusedDatagramRecord } from '../../schema/trace.js';
 import { parseChatLine } from '../../protocols/log/view/app-usage.js';
+import { workingOperation } from '../../protocols/log/view/working-operation.js';
 import { oddQuoteReason, oddSpaceReason, printable } from '../../views/words/printable.js';
 import { datagramRefusalWords } from '../../views/words/message-words.js';
 import { isNotUnderstood } from '../../views/words/recorded-words.js';
@@ -35,9 +36,15 @@ export function commandProblem(line: string, app: AppName): string | null {
   return `${command} is not a command; the commands are /history, /members, /say, /help and /quit. ${aside}`;
 }
 
-/** Returns why an operation that may look right was not understood, or null. */
-export const hiddenCauseOf = ({ operation, result }: AnsweredRequest): string | null =>
-  isNotUnderstood(result) ? (oddSpaceReason(operation) ?? oddQuoteReason(operation)) : null;
+/** For an operation that was not understood: a cause that is hard to see, or else one that works. */
+export function adviceFor(
+  { operation, result }: Pick<AnsweredRequest, 'operation' | 'result'>,
+  app: AppName,
+): string | null {
+  if (!isNotUnderstood(result)) return null;
+  const cause = oddSpaceReason(operation) ?? oddQuoteReason(operation);
+  return cause ?? (app === 'custom' ? null : `try: ${printable(workingOperation(operation, app))}`);
+}
 
 export function refusedDatagramText(record: RefusedDatagramRecord): string {
   const { reason, address } = record;

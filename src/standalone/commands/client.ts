@@ -13,7 +13,7 @@ import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { printable } from '../../views/words/printable.js';
 import { exceededLimitReason } from '../../views/words/recorded-words.js';
 import { shellQuoted } from '../../views/words/words.js';
-import { hiddenCauseOf, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
+import { adviceFor, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
 import { clientExitCodes } from '../../cli/basics/exit-codes.js';
 import { reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
 
@@ -48,8 +48,8 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
   let lineNumber = 0;
   const client = await open({
     onAnswered(answer) {
-      const cause = hiddenCauseOf(answer);
-      if (cause !== null) printNotice(`line ${lineNumber}: ${cause}`);
+      const advice = adviceFor(answer, client.app);
+      if (advice !== null) printNotice(`line ${lineNumber}: ${advice}`);
       onOutcome({ type: 'answered', text: answer.result });
     },
     onRefused: (reason) => onOutcome({ type: 'refused', text: reason }),

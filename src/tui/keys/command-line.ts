@@ -4,7 +4,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { paceNames } from '../../faults/pace.js';
 import { clockCommands } from './time-keys.js';
 import { exportFormats } from '../../views/diagram/export-formats.js';
-import { didYouMean } from '../../views/words/nearest.js';
+import { didYouMean, nearestName } from '../../views/words/nearest.js';
 import { parseFaultCommand } from './fault-requests.js';
 import { nodeOf, nodesOf, type RunFacts } from '../state/facts.js';
 import {
@@ -42,7 +42,7 @@ import type { ProtocolScreen } from '../parts/protocol-screen.js';
 import { asKey, type CommandRow, isOffered, type TypedCommand, verbOf } from './command-row.js';
 import { openCommands, parseBarePreset } from './open-commands.js';
 import { nodeFaultVerbs } from '../../faults/grammar/node-fault-kinds.js';
-import { parseGroupCommand, parseLeaderCommand } from './node-groups.js';
+import { offerLeadersName, parseGroupCommand, parseLeaderCommand } from './node-groups.js';
 import { parsePauseAt, resumeCluster } from './pause-keys.js';
 import { isInBrowser, needsComputerText } from '../../system/platform.js';
 import { loadUsage } from '../../faults/grammar/load-command.js';
@@ -247,8 +247,13 @@ function parseOperation(text: string, state: State, facts: RunFacts): ParsedComm
   const [verb = ''] = text.trim().split(/\s+/);
   const { extraCommandVerbs, parseProposeCommand } = protocolScreenOf(facts);
   const verbs = [...commandVerbs, ...extraCommandVerbs(facts)];
-  if (!verbs.includes(verb))
+  if (!verbs.includes(verb)) {
+    // The app has the better advice for a word that is close to one of its own.
+    const nearest = nearestName(verb, verbs);
+    const ofApp = nearest === null || commandVerbs.includes(nearest) ? null : parseProposeCommand(text, state, facts);
+    if (ofApp?.ok === false) return ofApp;
     return requestRejected(`"${verb}" is not a command${didYouMean(verb, verbs) || '; "help" lists them all.'}`);
+  }
   const refusal = mayControl(state, facts);
   return refusal === null ? parseProposeCommand(text, state, facts) : requestRejected(refusal);
 }
@@ -313,7 +318,7 @@ function parseColumns({ text, facts }: TypedCommand): ParsedCommand {
   const nodes = new Set<NodeId>();
   for (const word of splitFaultWords(text).slice(1)) {
     const named = parseNodes([word], nodesOf(facts));
-    if (!named.ok) return named;
+    if (!named.ok) return (word === 'leader' ? offerLeadersName(text, facts) : null) ?? named;
     for (const node of named.value) nodes.add(node);
   }
   if (nodes.size > 0)

@@ -83,6 +83,14 @@ export function parseLeaderCommand(
     : requestRejected(`Nothing was done, since ${noLeaderReason}. Wait for the election, or name a node.`);
 }
 
+/** Refuses "leader" in a command that takes only names. Returns null if no node leads. */
+export function offerLeadersName(text: string, { cluster }: RunFacts): ParsedCommand | null {
+  const leader = workingLeaderOf(cluster);
+  return (
+    leader && requestRejected(`This command needs the leader's name. Try: ${withLeader(text.trim(), leader.label)}`)
+  );
+}
+
 export function leaderCompletions(verb: string, { cluster: { preset } }: RunFacts): readonly string[] {
   const command = `${verb} leader`;
   const isNamed = preset !== null && namesLeader(command, preset.configuration);

@@ -96,6 +96,7 @@ test('a client executes piped lines in order, and prints their results', async (
     'not understood: put KEY VALUE, get KEY, delete KEY, cas KEY OLD NEW or append KEY TEXT',
     '',
   ]);
+  expect(asked.stderr()).toContain('line 7: try: put x 7\n');
 });
 
 test('a client stores piped text as it was written, or stops at the line that it cannot store', async () => {

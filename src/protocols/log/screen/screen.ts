@@ -229,7 +229,7 @@ function parseProposalInput(text: string, state: State, facts: RunFacts): Parsed
 
 function parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand {
   const log = logViewOf(facts);
-  const read = readOperation(text, log.settings, newestMembers(log));
+  const read = readOperation(text, log.settings, { members: newestMembers(log) });
   return read.ok ? parsedCommands(submitOperation(facts, read.value, selectedRunningClient(state, facts))) : read;
 }
 

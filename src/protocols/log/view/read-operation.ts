@@ -6,15 +6,23 @@ import type { AppName } from '../../../paxos/settings/app.js';
 import { type LogSettings, replicasOf } from '../../../paxos/settings/log-settings.js';
 import { requestRejected } from '../../../schema/session.js';
 import type { ReadProposal } from '../../../views/protocol-view.js';
-import { didYouMean } from '../../../views/words/nearest.js';
-import { oddQuoteReason, oddSpaceReason } from '../../../views/words/printable.js';
+import { nearestName } from '../../../views/words/nearest.js';
+import { oddQuoteReason, oddSpaceReason, truncateText } from '../../../views/words/printable.js';
 import { failureReason, plainMembershipProblem } from '../../../views/words/recorded-words.js';
 import { isMembersOperation, parseMembershipChange, withNodeNumbers } from '../core/membership/membership.js';
 import { startApp } from '../core/state-machine.js';
 import { appVerbs, operationUsage, usageByApp } from './app-usage.js';
+import { workingOperation } from './working-operation.js';
 
-/** Before a run, any replica may be among the `members` of the moment that the operation is for. */
-export function readOperation(text: string, settings: LogSettings, members = replicasOf(settings)): ReadProposal {
+/**
+ * Before a run, any replica may be among the `members` of the moment that the operation is for. `prefix` is what must
+ * be written before an operation that a refusal offers.
+ */
+export function readOperation(
+  text: string,
+  settings: LogSettings,
+  { members = replicasOf(settings), prefix = '' },
+): ReadProposal {
   const operation = withNodeNumbers(text.trim());
   const { app } = settings;
   if (operation === '') {
@@ -28,7 +36,7 @@ export function readOperation(text: string, settings: LogSettings, members = rep
   }
   const problem = isMembersOperation(operation)
     ? membershipChangeProblem(operation, settings, members)
-    : operationProblem(operation, app);
+    : operationProblem(operation, app, prefix);
   return problem === null ? { ok: true, value: operation, proposer: null } : requestRejected(problem);
 }
 
@@ -36,7 +44,7 @@ export function readOperation(text: string, settings: LogSettings, members = rep
 const invalidArgumentKinds = ['invalid-amount', 'value-too-long', 'account-name-too-long', 'empty-message'] as const;
 const usageKinds = ['malformed-operation', 'kv-usage', 'register-usage', 'bank-usage', 'other-usage'] as const;
 
-function operationProblem(operation: string, app: AppName): string | null {
+function operationProblem(operation: string, app: AppName, prefix: string): string | null {
   // A user's state machine knows no usage, and a command that never returns would end the dashboard.
   if (app === 'custom') return null;
   const result = startApp(app, null).execute(operation);
@@ -48,10 +56,14 @@ function operationProblem(operation: string, app: AppName): string | null {
   const [verb = ''] = operation.split(/\s+/);
   const verbs = appVerbs(app);
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);
-  if (form !== undefined)
-    return `Write this operation as "${form}". Put double quotes around text that contains spaces.`;
-  const advice = didYouMean(verb, verbs) || `. Valid operations: ${operationUsage(app).join('; ')}.`;
-  return `"${verb}" is not an operation of this application (${app})${advice}`;
+  const offer = workingOperation(operation, app);
+  if (form !== undefined) {
+    const advice = offer.startsWith(`${verb} `) ? ` Try: ${prefix}${offer}` : '';
+    return `Write this operation as "${form}". Put double quotes around text that contains spaces.${advice}`;
+  }
+  if (nearestName(verb, verbs) === 'members') return `"${verb}" is not an operation; did you mean members?`;
+  const ofApp = verbs.filter((each) => each !== 'members').join(', ');
+  return `"${truncateText(verb, 20)}" is not an operation (${ofApp}). Try: ${prefix}${offer}`;
 }
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -31,7 +31,7 @@ export const replicatedLogView: ProtocolView = {
   typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
   awaited: logAwaited,
   clientRequests: {
-    read: (text, layout) => readOperation(text, logSettingsOf(layout)),
+    read: (text, layout) => readOperation(text, logSettingsOf(layout), { prefix: 'propose ' }),
     findProblem: problemOfOperation,
     toInput: (typed) => typed,
     workloadProblem: null,

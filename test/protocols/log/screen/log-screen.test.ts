@@ -175,10 +175,10 @@ describe('an operation', () => {
 
   test.each([
     ['', /^Type an operation: put KEY VALUE; get KEY/],
-    ['pt x 1', /^"pt" is not an operation of this application \(kv\)/],
+    ['pt x 1', /^"pt" is not an operation \(put, get, delete, cas, append\)\. Try: put x 1$/],
     ['put x “two words”', /^This line has the quotation mark “/],
     ['put x', /^Write this operation as "put KEY VALUE"/],
-    ['say hello', /^"say" is not an operation of this application \(kv\)/],
+    ['say hello', /^"say" is not an operation/],
     ['members add 9', /^There is no replica r9 in this cluster. The replicas are r0, r1, r2, r3\.$/],
     ['members remove 0', /^Node 0 cannot be removed, because it is not a member. The members are r1, r2, r3\.$/],
     ['members grow', /^Expected node numbers, as in "members add 3"/],
