@@ -15,7 +15,7 @@ import {
   type SessionRequest,
 } from '../schema/session.js';
 import { type RequestReceivers, SharedRequests } from '../cluster/shared-requests.js';
-import { unknownNodeText } from '../faults/grammar/request-problems.js';
+import { problemByHand, type ProcessRequestType, unknownNodeText } from '../faults/grammar/request-problems.js';
 import type { HeldMessageView } from '../views/trace/message-index.js';
 import type { RuntimeSettings } from '../cluster/workers/conditions.js';
 import { type GroupName, groupOf } from '../paxos/settings/groups.js';
@@ -40,18 +40,15 @@ export class StandaloneControl {
 
   handleRequest(request: SessionRequest): SessionAnswer {
     if (isPauseRequest(request)) return requestRejected(foreignClockText('nodes that were started by hand'));
-    if (isNodeFault(request))
-      return this.#rejectUnowned(request.node, 'the dashboard cannot inject this kind of fault');
+    if (isNodeFault(request)) return this.#rejectNodeFault(request.node);
     switch (request.type) {
       case 'kill':
       case 'stop':
-        return this.#end(request.node, request.type);
       case 'start':
       case 'restart':
-        return this.#rejectUnowned(request.node, 'start it again in its own terminal');
       case 'pause':
       case 'resume':
-        return this.#rejectUnowned(request.node, 'pause it with kill -STOP PID, resume with kill -CONT PID');
+        return this.#changeProcess(request.node, request.type);
       case 'next-decree':
         return requestRejected('cannot start a new slot by hand; send a request from a client instead');
       default:
@@ -59,17 +56,18 @@ export class StandaloneControl {
     }
   }
 
-  #end(node: NodeId, how: 'stop' | 'kill'): SessionAnswer {
-    if (!rolesOf(this.#nodes.configuration, node).includes('replica'))
-      return this.#rejectUnowned(node, 'stop it in its own terminal');
+  #changeProcess(node: NodeId, type: ProcessRequestType): SessionAnswer {
+    if (!this.#knows(node)) return requestRejected(unknownNodeText(node));
+    const problem = problemByHand(type, this.#label(node), rolesOf(this.#nodes.configuration, node));
+    if (problem !== null) return requestRejected(problem);
     if (!this.#nodes.isReachable(node)) return requestRejected(notReportingText(this.#nodes.configuration, node));
-    this.#nodes.send(node, { type: how });
+    this.#nodes.send(node, { type: type === 'kill' ? 'kill' : 'stop' });
     return requestAccepted;
   }
 
-  #rejectUnowned(node: NodeId, instead: string): SessionAnswer {
+  #rejectNodeFault(node: NodeId): SessionAnswer {
     if (!this.#knows(node)) return requestRejected(unknownNodeText(node));
-    return requestRejected(`${this.#label(node)} was started by hand: ${instead}`);
+    return requestRejected(`${this.#label(node)} was started by hand: the dashboard cannot inject this kind of fault`);
   }
 
   #knows(node: NodeId): boolean {

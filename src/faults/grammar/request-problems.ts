@@ -4,7 +4,7 @@
  */
 import type { FaultRule, FaultSettings } from '../settings.js';
 import { allNodes, labelOf, rolesOf } from '../../paxos/configuration.js';
-import type { ClusterLayout } from '../../paxos/layout.js';
+import type { ClusterLayout, Role } from '../../paxos/layout.js';
 import { protocolOf } from '../../protocols/layouts.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Crash } from '../../paxos/node-runner.js';
@@ -157,4 +157,15 @@ const refusalsByRequest: { readonly [wish in ProcessRequest]: { readonly [life i
 export function problemOfProcess(label: string, request: ProcessRequest, phase: ProcessPhase): string | null {
   const refusal = refusalsByRequest[request][phase];
   return refusal === undefined ? null : `${label} ${refusal}`;
+}
+
+export type ProcessRequestType = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume';
+
+/** Of the processes that were started by hand, a dashboard can only end a replica. Says what to do for the rest. */
+export function problemByHand(type: ProcessRequestType, label: string, roles: readonly Role[]): string | null {
+  const origin = `${label} was started by hand`;
+  if (type === 'start' || type === 'restart') return `${origin}: start it again in its own terminal`;
+  if (type === 'pause' || type === 'resume')
+    return `${origin}: pause it with kill -STOP PID, resume with kill -CONT PID`;
+  return roles.includes('replica') ? null : `${origin}: stop it in its own terminal`;
 }

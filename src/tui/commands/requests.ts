@@ -25,7 +25,9 @@ export async function sendRequest(
     run.session.clock?.run();
   }
   if (!isPauseRequest(request)) run.userRequests.push(sent);
-  store.dispatch({ type: 'taken', text: doneText, undoableChange: undoableChange ?? null });
+  // Only its user can start a node again that was started by hand.
+  const isFinal = undoableChange?.type === 'end' && run.feed.cluster.isManuallyStarted;
+  store.dispatch({ type: 'taken', text: doneText, undoableChange: isFinal ? null : (undoableChange ?? null) });
 }
 
 /**

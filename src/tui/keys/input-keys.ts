@@ -244,11 +244,12 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
 /** Examples of commands that are valid on the current screen. */
 function commandExamples(state: State, facts: RunFacts): string {
   const node = (nodeOf(facts, state.selected) ?? nodesOf(facts)[0])?.label ?? 'a4';
+  const faults = facts.cluster.isManuallyStarted ? `"cut ${node}"` : `"kill ${node}", "pause ${node}"`;
   const examples =
     state.screen === 'home'
       ? '"tour", "play case-1" or "sim duel"'
       : facts.mayControl && facts.endReason === null
-        ? `"kill ${node}", "pause ${node}" or "faults"`
+        ? `${faults} or "faults"`
         : '"filter decided" or "export svg"';
   return `Try ${examples}. Tab completes; ? lists commands.`;
 }

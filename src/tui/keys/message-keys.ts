@@ -9,7 +9,7 @@ import { messageKeyText } from '../../views/trace/step.js';
 import type { Arrangement } from '../picture/arrange.js';
 import { networkOf } from '../picture/network.js';
 import { messageAt, routesOf } from '../picture/routes.js';
-import type { RunFacts } from '../state/facts.js';
+import { hasOwnClocks, type RunFacts } from '../state/facts.js';
 import {
   flightText,
   selectedMessage,
@@ -112,7 +112,8 @@ export function clickOnMessage(
   if (clicked === null || clicked.state === 'lost') return null;
   if (clicked.key === selected) return read;
   const flight = waitingMessages(facts).find(({ key }) => messageKeyText(key) === clicked.key);
-  const advice = 'Only a message that waits can be selected. Press Z to pause the cluster.';
+  const canPause = facts.mayControl && !hasOwnClocks(facts);
+  const advice = `Only a message that waits can be selected.${canPause ? ' Press Z to pause the cluster.' : ''}`;
   return (now) =>
     transitionTo(flight === undefined ? withFooterNotice(now, advice, 'info') : withSelectedMessage(now, flight));
 }

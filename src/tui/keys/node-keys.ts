@@ -16,6 +16,7 @@ import { expectedNode, pendingProcessRequest } from '../state/pending-requests.j
 import { nodeKeyRank, viewerRank } from './footer-keys.js';
 import { ask, type KeySection, mayControl, type Permission, suggestLosses } from './key-row.js';
 import { unsafeRestartReason } from '../../faults/grammar/due-event.js';
+import { problemByHand, type ProcessRequestType } from '../../faults/grammar/request-problems.js';
 import { asSentence } from '../../faults/grammar/fault-command.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
@@ -70,16 +71,24 @@ export const resumeNode = (node: NodeView): ScreenCommand => ({
  *
  * @param fits Returns the reason why the key cannot act on this node, or null if it can.
  */
-function checkSelectedNode(fits: (node: NodeView) => string | null): Permission {
+function checkSelectedNode(fits: (node: NodeView, facts: RunFacts) => string | null): Permission {
   return (state, facts) => {
     const refusal = mayControl(state, facts);
     if (refusal !== null) return refusal;
     const node = expectedNode(state, facts, state.selected);
-    return node === null ? 'No node is selected.' : fits(node);
+    return node === null ? 'No node is selected.' : fits(node, facts);
   };
 }
 
-const mayStopNode = checkSelectedNode((node) => (isAlive(node) ? null : `${node.label} is not running.`));
+/** Why the session would refuse this request, since the node runs in a user's terminal. */
+function refusalByHand(type: ProcessRequestType, { label, roles }: NodeView, facts: RunFacts): string | null {
+  const problem = facts.cluster.isManuallyStarted ? problemByHand(type, label, roles) : null;
+  return problem === null ? null : `${problem}.`;
+}
+
+const mayStopNode = checkSelectedNode(
+  (node, facts) => refusalByHand('stop', node, facts) ?? (isAlive(node) ? null : `${node.label} is not running.`),
+);
 
 /** A node that was asked to stop can be killed until it has ended. */
 const mayKillNode: Permission = (state, facts) =>
@@ -87,11 +96,14 @@ const mayKillNode: Permission = (state, facts) =>
     ? mayControl(state, facts)
     : mayStopNode(state, facts);
 
-const mayRestartNode = checkSelectedNode((node) =>
-  isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null,
+const mayRestartNode = checkSelectedNode(
+  (node, facts) =>
+    refusalByHand('restart', node, facts) ??
+    (isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null),
 );
 
-const mayPauseNode = checkSelectedNode((node) => {
+const mayPauseNode = checkSelectedNode((node, facts) => {
+  if (facts.cluster.isManuallyStarted) return refusalByHand('pause', node, facts);
   if (node.processState === 'starting') return `${node.label} is still starting.`;
   return isAlive(node) ? null : `${node.label} is not running.`;
 });

@@ -47,6 +47,8 @@ const mayPropose: Permission = (state, facts) => {
   const hasClientIn = (wanted: ProcessState): boolean => clients.some((node) => node.processState === wanted);
   if (hasClientIn('up')) return null;
   if (hasClientIn('starting')) return 'Only a client can submit a value, and one is starting. Try again in a moment.';
+  if (facts.cluster.isManuallyStarted)
+    return 'Only a client can submit a value, and no client is running. Start a client in another terminal.';
   if (hasClientIn('paused'))
     return 'Only a client can submit a value, and none is running. Select a paused client, and press z to resume it.';
   if (clients.every((node) => node.processState === 'later'))

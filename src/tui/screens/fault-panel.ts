@@ -256,8 +256,12 @@ const hostedFaultKinds = faultKinds
     each.name === 'wiped disk' ? { ...each, sentence: 'The program restarts with an empty folder.' } : each,
   );
 
-const availableFaultKinds = (facts: RunFacts): readonly FaultKindRow[] =>
-  isHostedRun(facts) ? hostedFaultKinds : faultKinds;
+const networkFaultKinds = hostedFaultKinds.filter(({ name }) => name !== 'wiped disk');
+
+function availableFaultKinds(facts: RunFacts): readonly FaultKindRow[] {
+  if (facts.cluster.isManuallyStarted) return networkFaultKinds;
+  return isHostedRun(facts) ? hostedFaultKinds : faultKinds;
+}
 
 /** Returns a currently valid example of this kind of fault. */
 export function faultCommandExample(

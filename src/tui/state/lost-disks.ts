@@ -12,8 +12,11 @@ export function lostDiskAdvice(facts: RunFacts): string | null {
   if (first === undefined) return null;
   const disks = `the ${lost.length === 1 ? 'disk' : 'disks'} of ${formatList(lost.map(({ label }) => label))}`;
   const fact = `H cannot bring back ${disks}.`;
-  if (!areEnoughLeft(lost, cluster)) return `${fact} Press S to start the run again.`;
-  if (!first.roles.includes('replica')) return `${fact} The others suffice; S starts again.`;
+  if (!facts.mayControl) return fact;
+  const isAttached = facts.kind === 'live' && !facts.ownsProcesses;
+  if (!areEnoughLeft(lost, cluster))
+    return `${fact} ${isAttached ? 'Start a new cluster' : 'Press S to start the run again'}.`;
+  if (!first.roles.includes('replica')) return `${fact} The others suffice${isAttached ? '' : '; S starts again'}.`;
   return `${fact} Press p, and type: members remove ${first.node} add ${first.node}`;
 }
 

@@ -218,7 +218,10 @@ describe('the advice after a lost disk', () => {
     ['multicast', ['wipe a1'], 'H cannot bring back the disk of a1. The others suffice; S starts again.'],
     ['replicas', ['wipe r1', 'wipe r2'], 'H cannot bring back the disks of r1 and r2. Press S to start the run again.'],
   ])('in %s after %j', async (preset, faults, advice) => {
-    expect(lostDiskAdvice((await runWith(preset, faults)).store.facts)).toBe(advice);
+    const { facts } = (await runWith(preset, faults)).store;
+    expect(lostDiskAdvice(facts)).toBe(advice);
+    // An attached dashboard cannot start the run again.
+    expect(lostDiskAdvice({ ...facts, kind: 'live', ownsProcesses: false }) ?? '').not.toContain(' S ');
   });
 
   test('repairs a replica', async () => {
