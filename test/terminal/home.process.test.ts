@@ -104,7 +104,7 @@ describe.each(sizes)('at $columns x $rows', (size) => {
   });
 });
 
-test('attach finds a running cluster without its address; it survives the detach, and is listed until it ends', async () => {
+test('attach finds a running cluster, which survives the detach, and is listed until it ends', async () => {
   const env = { TMPDIR: folder };
   const size = { columns: 100, rows: 30 };
   const first = openProgram(['run', '--pace', 'full'], size, env);

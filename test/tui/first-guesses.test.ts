@@ -58,7 +58,7 @@ test('a search of the help that finds nothing leads to the answers', () => {
       paintHelp({ query: '"scout"', offset: 0, screen }, { columns: 80, rows: 23 }, unicodeGlyphs).join('\n'),
     );
   expect(help('run')).toMatch(/ ask scout *$/m);
-  expect(help('home')).toMatch(/press Esc,.*\/scout/s);
+  expect(help('home')).toMatch(/press Esc and \/,.* scout/s);
   const home = stateAt(80, 24, { screen: 'home' });
   expect(press(home, factsOf(feedOf([])), ...'?scout', 'esc', ...'/scout').state.home.filter).toBe('scout');
 });
