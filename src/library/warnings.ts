@@ -1,6 +1,8 @@
 /** The library's warnings. They go through `process.emitWarning`, so a program can listen to them or silence them. */
 import { didYouMean } from '../views/words/nearest.js';
 
+export const warningName = 'PaxosWarning';
+
 /** A loop over seeds would repeat a warning a thousand times. So each appears once, up to this many. */
 const warningsMax = 100;
 const warned = new Set<string>();
@@ -8,7 +10,7 @@ const warned = new Set<string>();
 export function warn(text: string): void {
   if (warned.has(text) || warned.size >= warningsMax) return;
   warned.add(text);
-  process.emitWarning(text, 'PaxosWarning');
+  process.emitWarning(text, warningName);
 }
 
 /** Warns of each field of `options` that is not among `used`. `call` names what was given the options. */

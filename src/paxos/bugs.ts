@@ -120,6 +120,9 @@ export type BroadcastBugName = (typeof broadcastBugNames)[number];
 
 export type BugName = (typeof bugNames)[number];
 
+/** This bug is in the code that runs the nodes of every protocol. */
+export const nodeRunnerBug: BugName = 'answers-before-sync';
+
 export const isLogBug = (name: BugName): name is LogBugName => logBugNames.some((known) => known === name);
 
 export type Bugs = ReadonlySet<BugName>;

@@ -7,6 +7,7 @@ import type { MissingWorkload, ProtocolPresets } from './protocol-presets.js';
 import type { Problem } from './shapes/problem.js';
 import { hasEndlessLoad, plansRequests } from '../schema/planned-requests.js';
 import { endsLoad, isWorkRequest } from '../schema/work-request.js';
+import { type BugName, nodeRunnerBug } from '../paxos/bugs.js';
 
 type Registry = typeof protocolPresets;
 
@@ -39,12 +40,18 @@ export function presetKindOf(data: unknown): PresetKindResult {
  */
 export const presetShape = v.pipe(v.union(kinds.map(({ shape }) => shape).reverse()), v.title('A preset of paxos-tui'));
 
+export const kindOfPreset = ({ configuration }: Preset): PresetKind | undefined =>
+  kindsByProtocol[protocolOf(configuration)];
+
 /** Detects a preset whose clients send no requests. Without a dashboard, it would wait in vain for a decision. */
 export const missingWorkloadOf = (preset: Preset): MissingWorkload | null =>
   preset.events.some(({ action }) => isWorkRequest(action) && !endsLoad(action)) ||
   (plansRequests(preset) && preset.clients.some(hasEndlessLoad))
     ? null
-    : (kindsByProtocol[protocolOf(preset.configuration)]?.missingWorkload?.(preset) ?? null);
+    : (kindOfPreset(preset)?.missingWorkload?.(preset) ?? null);
 
-export const presetWarningOf = (preset: Preset): string | null =>
-  kindsByProtocol[protocolOf(preset.configuration)]?.warning?.(preset) ?? null;
+export const presetWarningOf = (preset: Preset): string | null => kindOfPreset(preset)?.warning?.(preset) ?? null;
+
+/** The preset's bugs, without those that its protocol does not have. */
+export const actingBugsOf = (preset: Preset): readonly BugName[] =>
+  (preset.quirks ?? []).filter((bug) => bug === nodeRunnerBug || kindOfPreset(preset)?.bugs?.includes(bug));

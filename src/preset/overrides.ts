@@ -1,10 +1,11 @@
 /** Applies `--set key=value`, which changes a setting of a preset for one run. */
 import { type DataPath, formatPath, type UncheckedPreset, type UncheckedPresetResult } from './shapes/problem.js';
 import { keepSubmissionsAsText, parsePlainYaml } from './yaml-file.js';
-import { presetKindOf } from './kind.js';
+import { presetKindOf, kindOfPreset } from './kind.js';
 import type { Preset } from '../schema/preset.js';
 import { ownCommand } from '../system/own-command.js';
 import { plansRequests } from '../schema/planned-requests.js';
+import type { GivenSetting } from '../schema/setting-remark.js';
 
 type Override = { readonly text: string; readonly path: DataPath; readonly value: unknown };
 
@@ -132,8 +133,29 @@ function withoutConflictingKey(data: unknown, path: DataPath): unknown {
   return (kind.ok ? kind.kind.withoutConflictingKey?.(data, path) : undefined) ?? data;
 }
 
+/** Reads the keys of the `--set` options from which `preset` was made. */
+export function givenSettingsOf(preset: Preset, texts: readonly string[]): readonly GivenSetting[] {
+  return texts.flatMap((text) => {
+    const parsed = parseOverride(text);
+    if (typeof parsed === 'string') return [];
+    const { path, value } = parsed;
+    const section = kindOfPreset(preset)?.sectionsByShortName?.get(String(path[0]));
+    const written = [section, ...path].filter((part) => typeof part === 'string').join('.');
+    const key = written === 'clients' && typeof value === 'number' ? 'clients.count' : written;
+    return { text, key, value, leaves: leavesOf(key, value) };
+  });
+}
+
+function leavesOf(key: string, value: unknown): readonly string[] {
+  const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  if (entries.length === 0) return [key];
+  return entries.flatMap(([name, inner]) => leavesOf(Array.isArray(value) ? key : `${key}.${name}`, inner));
+}
+
+export const faultKeys = ['loss', 'rules', 'partition', 'crashes', 'faults'];
+
 /** Whether a `--set` is about faults. */
-export const setsFault = (text: string): boolean => /^\s*(?:loss|rules|partition|crashes|faults)\b/.test(text);
+export const setsFault = (text: string): boolean => faultKeys.includes(text.trim().split(/\W/)[0] ?? '');
 
 /** Random faults take the place of a preset's. That is worth a warning if a user wrote these. Otherwise null. */
 export function replacedFaultsWarning(preset: Preset, overrides: readonly string[]): string | null {

@@ -5,6 +5,8 @@
 import type * as v from 'valibot';
 import type { Preset } from '../schema/preset.js';
 import type { DataPath, Problem } from './shapes/problem.js';
+import type { BugName } from '../paxos/bugs.js';
+import type { GivenSetting, SettingRemark } from '../schema/setting-remark.js';
 
 export type ProtocolPresets<Shape extends v.GenericSchema = v.GenericSchema> = {
   /** The name of the protocol in `presets --json`. */
@@ -22,6 +24,10 @@ export type ProtocolPresets<Shape extends v.GenericSchema = v.GenericSchema> = {
   missingWorkload?(preset: Preset): MissingWorkload | null;
   /** A sentence about a valid preset that will hardly do what its user wants, or null. */
   warning?(preset: Preset): string | null;
+  /** The settings that other settings leave without effect, however the preset is run. */
+  unusedSettings?(preset: Preset, given: readonly GivenSetting[]): readonly SettingRemark[];
+  /** The deliberate bugs that the protocol's nodes can have. */
+  readonly bugs?: readonly BugName[];
 };
 
 export type PresetConversion =

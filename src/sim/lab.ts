@@ -11,6 +11,7 @@ import type { RandomSchedule } from './schedules/rounds.js';
 import type { Coverage } from './seeds/coverage.js';
 import type { Shrinker } from './shrink/shrinker.js';
 import type { Walk } from './walk/walk.js';
+import type { SettingRemark } from '../schema/setting-remark.js';
 
 export type Lab = {
   /** The protocol's name in a sentence: "an atomic broadcast", and `bare` "atomic broadcast". */
@@ -21,8 +22,12 @@ export type Lab = {
   readonly coverage?: Coverage;
   /** The random walks of `--strokes`. */
   readonly walk?: Walk;
+  /** The settings that random faults or a walk draw for themselves. */
+  drawnSettingsOf?(preset: Preset, mode: 'swarm' | 'strokes'): readonly SettingRemark[];
   /** The preset of `--small`. */
   smallPresetOf?(preset: Preset): Preset;
+  /** The settings that `--small` lowers. */
+  loweredSettingsOf?(preset: Preset): readonly SettingRemark[];
   /** How `--shrink` turns a failing run into a short scenario. */
   readonly shrinker?: Shrinker;
   /** Bugs of another protocol that work here too, because both run the same rule. */

@@ -36,6 +36,10 @@ export function presetKeyTables(): string {
   return [table('All presets', all), ...own.map((rows, index) => table(kinds[index], rows))].join('\n\n');
 }
 
+/** The keys of each kind of preset, such as `clients[].load.bytes`. */
+export const presetKeys = (): readonly (readonly string[])[] =>
+  published.anyOf.map((kind) => [...new Set(rowsOf(kind, '').map((row) => keyOf(row).slice(1, -1)))]);
+
 const keyOf = (row: string): string => row.split(' ')[1] ?? '';
 
 const joinedRow = (rows: readonly string[], meaning: string): string[] =>

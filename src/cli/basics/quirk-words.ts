@@ -1,7 +1,6 @@
 /** Parses `--quirk`, which switches on a deliberate bug in Paxos. Warns the user at the start of a run with a bug. */
 import { type BugName, bugNames } from '../../paxos/bugs.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import type { Preset } from '../../schema/preset.js';
 import { printNotice } from './say.js';
 import { ownCommand } from '../../system/own-command.js';
 
@@ -18,6 +17,6 @@ export const unknownBugText = (name: string): string =>
   `${didYouMean(name, bugNames) || `; run "${ownCommand} gallery" for a list`}`;
 
 /** Warns the user if the run has deliberate bugs switched on. */
-export function reportBugs({ quirks = [] }: Pick<Preset, 'quirks'>): void {
+export function reportBugs(quirks: readonly BugName[]): void {
   if (quirks.length > 0) printNotice(`this Paxos is broken on purpose: ${quirks.join(', ')}`);
 }

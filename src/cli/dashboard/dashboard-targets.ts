@@ -23,6 +23,7 @@ import { printNotice } from '../basics/say.js';
 import type { SimulationStart } from './simulation.js';
 import type { Session } from '../../schema/session.js';
 import { needsComputerText } from '../../system/platform.js';
+import { loadSettingWarnings } from '../basics/set-warnings.js';
 
 type PresetTarget = Extract<HomeTarget, { type: 'preset' }>;
 
@@ -74,10 +75,12 @@ export function createTargetOpener(
       installation,
     );
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
+    const unused = await loadSettingWarnings(loaded.preset, optionsFor(to).set, { isSimulated, hasDashboard: true });
+    const warning = [presetWarningOf(loaded.preset) ?? [], unused].flat().join('. ') || null;
     const start = async (): Promise<OpenRunResult> => {
       const opened = await startPreset(loaded, isSimulated, to.isPaused ?? options.paused === true);
       if (!('session' in opened)) return opened;
-      return { ...opened, presetArguments: presetArgumentsOf(to), warning: presetWarningOf(loaded.preset) };
+      return { ...opened, presetArguments: presetArgumentsOf(to), warning };
     };
     return { ok: true, start };
   };

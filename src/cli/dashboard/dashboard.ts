@@ -15,6 +15,7 @@ import { printNotice, exitWithUsageError } from '../basics/say.js';
 import { mainPresets } from '../basics/main-presets.js';
 import { sketchPresets } from './preset-sketches.js';
 import { IdleFaults, idleFaultWarnings } from '../../views/trace/idle-faults.js';
+import { loadSettingWarnings } from '../basics/set-warnings.js';
 
 /**
  * Opens a preset, or the home screen if `nameOrPath` is null. All exported functions of this file resolve to the exit
@@ -33,6 +34,8 @@ export async function openDashboard(
   );
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const to = { type: 'preset', name: presetForMissingScript(nameOrPath), isSimulated: options.sim === true } as const;
+  const way = { isSimulated: to.isSimulated, hasDashboard: true };
+  for (const warning of await loadSettingWarnings(loaded.preset, options.set, way)) printNotice(warning);
   return startDashboard({ to }, to.name, options, installation);
 }
 

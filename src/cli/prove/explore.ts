@@ -66,7 +66,7 @@ async function explorePaxos(options: ExploreOptions & { readonly json: true | un
   if (problem !== null) return exitWithUsageError(problem);
   const count = cores ?? availableParallelism();
   const interruption = watchForInterruption();
-  reportBugs({ quirks });
+  reportBugs(quirks);
   const coreUrl = new URL('./explore-core.cjs', import.meta.url);
   const progress = createExploreProgress(process.stderr, () => performance.now());
   const startMs = performance.now();

@@ -19,11 +19,14 @@ import type { Sweep } from './seeds.js';
 import type { SeedTask } from './seeds-core.js';
 import { failuresShownMax } from './seeds-report-file.js';
 import { ownCommand } from '../../system/own-command.js';
+import { actingBugsOf } from '../../preset/kind.js';
+import { idleFaultWarnings } from '../../views/trace/idle-faults.js';
+import { printNotice } from '../basics/say.js';
 
 type Options = RunOptions & SimOptions;
 
 export function presetSweep(preset: Preset, range: SeedRange, options: Options): Sweep<SeedFailure> {
-  const quirks = preset.quirks ?? [];
+  const quirks = actingBugsOf(preset);
   return {
     subject: {
       command: simCommandOf(preset, null, options),
@@ -31,7 +34,7 @@ export function presetSweep(preset: Preset, range: SeedRange, options: Options):
       slotWord: decisionUnitOf(preset.configuration) === 'decree' ? 'decrees' : 'slots',
       sights: [...coverageGoalNames(preset, options)],
     },
-    begin: () => reportBugs(preset),
+    begin: () => reportBugs(quirks),
     taskOf: (seed) =>
       presetTaskOf(preset, seed, repetitionOf(seed, range, options.repeatEvery) !== 'none', options.strokes === true),
     reportedFailureOf: (failure) => ({
@@ -42,6 +45,9 @@ export function presetSweep(preset: Preset, range: SeedRange, options: Options):
     print({ report, endedEarly, printReport }) {
       if (options.json === true) printReportJson(preset, report, endedEarly === null, options);
       else printReport();
+      // A violation hides whether the faults of its run have acted.
+      if (report.failures.every(({ trial }) => trial.idleFaults !== undefined))
+        for (const warning of idleFaultWarnings(report.idleFaults ?? [])) printNotice(warning);
       return null;
     },
   };
@@ -75,9 +81,18 @@ function coverageGoalNames({ configuration }: Preset, { strokes }: Options): rea
 function printReportJson(preset: Preset, report: SeedsReport, isComplete: boolean, options: Options): void {
   const { failures } = report;
   const shown = options.keepGoing === true ? failures.slice(0, failuresShownMax) : failures.slice(0, 1);
-  const told = shown.map((failure) => ({ ...failure, command: simCommandOf(preset, failure.seed, options) }));
-  process.stdout.write(`${JSON.stringify({ ...report, failures: told, failed: failures.length, isComplete })}\n`);
+  const told = shown.map((failure) => ({
+    ...failure,
+    trial: withoutIdleFaults(failure.trial),
+    command: simCommandOf(preset, failure.seed, options),
+  }));
+  process.stdout.write(
+    `${JSON.stringify({ ...withoutIdleFaults(report), failures: told, failed: failures.length, isComplete })}\n`,
+  );
 }
+
+/** They are warnings, which belong on stderr. */
+const withoutIdleFaults = ({ idleFaults: _, ...others }: Pick<SeedsReport, 'idleFaults'>): object => others;
 
 function failureLines({ seed, trial, otherHash }: SeedFailure, command: string): readonly string[] {
   const { verdict, outcome, stuck, hash } = trial;

@@ -12,6 +12,7 @@ import { reportBugs } from '../basics/quirk-words.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../system/system-reason.js';
 import { ownCommand } from '../../system/own-command.js';
+import { actingBugsOf } from '../../preset/kind.js';
 
 type ShrinkOptions = {
   readonly seed: number;
@@ -26,7 +27,7 @@ type ShrinkOptions = {
  */
 export function printShrunk(preset: Preset, options: ShrinkOptions): number {
   const { seed, mode, out, json } = options;
-  reportBugs(preset);
+  reportBugs(actingBugsOf(preset));
   const outcome = shrinkSeed({ preset, seed, createMachine }, seedRunners[mode]);
   if (outcome.type === 'safe') return printNothingToShrink(seed, outcome.seedResult);
   if (outcome.type === 'not-by-hand') {

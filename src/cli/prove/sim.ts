@@ -39,11 +39,14 @@ import { createTrafficFormatter } from './traffic-lines.js';
 import { exitCodeOf, printResult } from '../output/verdict-lines.js';
 import { captionCheckOf } from '../output/caption-check.js';
 import { createProgressLine } from '../output/progress-line.js';
-import { missingWorkloadOf } from '../../preset/kind.js';
+import { missingWorkloadOf, actingBugsOf } from '../../preset/kind.js';
 import { idleFaultWarnings } from '../../views/trace/idle-faults.js';
 import { plansRequests } from '../../schema/planned-requests.js';
-import { replacedFaultsWarning } from '../../preset/overrides.js';
+import { replacedFaultsWarning, faultKeys, givenSettingsOf } from '../../preset/overrides.js';
 import { ownCommand } from '../../system/own-command.js';
+import { settingWarnings } from '../../preset/setting-warnings.js';
+import { ignored } from '../../schema/setting-remark.js';
+import { replacedSettingsOf } from '../../sim/seeds/replaced-settings.js';
 
 /** Runs the command. Resolves to the exit code. */
 export async function runSimCommand(
@@ -67,15 +70,31 @@ export async function runSimCommand(
   const preset = withBugs(small === undefined ? loaded.preset : withoutNarration(small), quirks);
   const tooLarge = options.seeds === undefined && runModeOf(options) === 'plain' ? simulationSizeProblem(preset) : null;
   if (tooLarge !== null) return exitWithUsageError(tooLarge);
-  const isRandom = options.seeds !== undefined || runModeOf(options) !== 'plain';
-  const replaced = isRandom ? replacedFaultsWarning(preset, options.set) : null;
-  if (small !== undefined && plansRequests(loaded.preset))
-    printNotice("--small leaves out the preset's planned requests and faults. To run them, use --seed alone");
-  if (replaced !== null) printNotice(`${replaced}. To run them, use --seed without --swarm or --strokes`);
+  for (const warning of warningsBeforeRun(loaded.preset, preset, options)) printNotice(warning);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
   if (options.seeds === undefined) return simulateOneSeed(preset, options, installation);
   const [{ simulateMany }, { presetSweep }] = await Promise.all([import('./seeds.js'), import('./preset-sweep.js')]);
   return simulateMany(presetSweep(preset, options.seeds, options), options.seeds, options);
+}
+
+/** `preset` is what --small and --quirk have made of `written`. */
+function warningsBeforeRun(written: Preset, preset: Preset, options: SimCommandOptions): readonly string[] {
+  const { set, seeds, small } = options;
+  const mode = runModeOf(seeds === undefined ? options : { ...options, swarm: true });
+  const ofFaults: string[] = [];
+  if (small === true && plansRequests(written))
+    ofFaults.push("--small leaves out the preset's planned requests and faults. To run them, use --seed alone");
+  const replaced = mode === 'plain' ? null : replacedFaultsWarning(preset, set);
+  if (replaced !== null) ofFaults.push(`${replaced}. To run them, use --seed without --swarm or --strokes`);
+  const untold = ofFaults.length === 0 ? faultKeys : [];
+  const remarks = [...replacedSettingsOf(preset, mode)];
+  if (mode !== 'plain') remarks.push(ignored(untold, 'random faults take its place'));
+  if (small === true) {
+    remarks.push(ignored([...untold, 'captions'], "--small leaves out the preset's faults and captions"));
+    pushAll(remarks, labOf(written.configuration).loweredSettingsOf?.(written) ?? []);
+  }
+  const way = { isSimulated: true, hasDashboard: false, remarks };
+  return [...ofFaults, ...settingWarnings(preset, givenSettingsOf(preset, set), way)];
 }
 
 async function mergeReportFiles(
@@ -95,12 +114,12 @@ async function mergeReportFiles(
 /**
  * Loads the preset. Its random settings are drawn with a fixed seed, so --seed does not change them.
  *
- * Some log and broadcast presets expect a user to type input. A simulation has no user, so we add sample input. --seeds
- * and --swarm need no sample input: they generate their own requests.
+ * Some log and broadcast presets expect a user to type input. A simulation has no user, so we add sample input. Random
+ * runs need no sample input: they generate their own requests.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,
-  { set, app, seeds, swarm }: SimCommandOptions,
+  { set, app, seeds, swarm, strokes }: SimCommandOptions,
   place: PresetsLocation,
 ): Promise<PresetResult> {
   const overrides = [...appSettings(app), ...set];
@@ -113,7 +132,7 @@ async function loadSimulatedPreset(
   if (loaded.preset.clients.length === 0) {
     return { ok: false, reason: `the preset "${nameOrPath}" ${reason}, so there is nothing to test; ${advice}` };
   }
-  if (suggestedOverride === null) return loaded;
+  if (suggestedOverride === null || strokes === true) return loaded;
   printNotice(
     `the preset "${nameOrPath}" gives its clients nothing to send, so this run adds sample input with ` +
       `--set ${shellQuoted([suggestedOverride])}. To change the input, give that option with your own values`,
@@ -199,7 +218,7 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions, place
   if (signal !== null) return reportInterruption(signal);
   const quirkWords = (options.quirk ?? []).map((name) => ` --quirk ${name}`).join('');
   const changes = shellQuoted([...appArguments(options), ...options.set.flatMap((each) => ['--set', each])]);
-  reportBugs(preset);
+  reportBugs(actingBugsOf(preset));
   const stuck = undecidedReason(preset, trial.outcome, trial.stuck);
   const result = { expectation: trial.outcome, stuck, checks: trial.checks ?? [] };
   printResult(

@@ -21,9 +21,11 @@ import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { formatList } from '../../views/words/words.js';
 import { loadRun } from '../basics/load-run.js';
 import type { RunToStart } from '../basics/run-to-start.js';
-import { missingWorkloadOf } from '../../preset/kind.js';
+import { missingWorkloadOf, actingBugsOf } from '../../preset/kind.js';
 import { fewerRecordsAdvice } from '../../views/words/missed-records.js';
 import { timeLimitMsOf, withLoadEnded } from '../../schema/planned-requests.js';
+import { loadSettingWarnings } from '../basics/set-warnings.js';
+import { headlessWay } from '../../preset/setting-warnings.js';
 
 /** Runs the cluster. Resolves to the exit code after all processes of the cluster have exited. */
 async function runHeadless(
@@ -43,7 +45,7 @@ async function runHeadless(
   });
   if (!started.ok) return exitWithUsageError(started.reason);
   reportHeadlessFallback(options);
-  reportBugs(preset);
+  reportBugs(actingBugsOf(preset));
   const { cluster } = started;
   if (options.record !== undefined) cluster.keepTrace(options.record);
   try {
@@ -243,6 +245,8 @@ export async function runPresetHeadless(
   const missing = missingWorkloadOf(loaded.preset);
   if (missing !== null) return exitWithUsageError(`the preset "${nameOrPath}" ${missing.reason}; ${missing.advice}`);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
+  for (const warning of await loadSettingWarnings(loaded.preset, options.set, headlessWay(isPaced)))
+    printNotice(warning);
   const { pace, headlessPace = 'full' } = loaded.preset;
   return runHeadless(
     { ...loaded, preset: withLoadEnded(loaded.preset) },

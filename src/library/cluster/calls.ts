@@ -45,5 +45,6 @@ export type OwnerMessage =
   | { readonly type: 'returned'; readonly id: number; readonly value: unknown }
   /** `isBadInput` tells a mistake in the options from a refusal of the cluster. */
   | { readonly type: 'thrown'; readonly id: number; readonly reason: string; readonly isBadInput: boolean }
+  | { readonly type: 'warning'; readonly text: string }
   /** The records in which a client finds its answers. */
   | { readonly type: 'records'; readonly records: readonly TraceRecord[] };

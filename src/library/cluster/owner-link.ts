@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionListener } from '../log-client.js';
 import { PaxosError } from '../paxos-error.js';
 import type { Call, OwnerCalls, OwnerMessage } from './calls.js';
+import { warn } from '../warnings.js';
 
 type PendingCall = { resolve(value: unknown): void; reject(error: Error): void };
 
@@ -63,6 +64,10 @@ export class OwnerLink {
   #receive(message: OwnerMessage): void {
     if (message.type === 'records') {
       for (const record of message.records) this.listener.onRecord(record);
+      return;
+    }
+    if (message.type === 'warning') {
+      warn(message.text);
       return;
     }
     const call = this.#pending.get(message.id);

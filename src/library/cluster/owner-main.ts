@@ -5,6 +5,7 @@ import { PaxosError } from '../paxos-error.js';
 import type { Call, ClusterPlan, OwnerMessage, StartedCluster } from './calls.js';
 import { type DrivenCluster, startDrivenCluster } from './driven-cluster.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import { warningName } from '../warnings.js';
 
 const unsentRecordsMax = 20_000;
 
@@ -20,6 +21,10 @@ process.on('message', ({ id, name, input }: Call) => {
     (error: unknown) =>
       tell({ type: 'thrown', id, reason: errorMessageOf(error), isBadInput: error instanceof TypeError }),
   );
+});
+// Nobody reads our standard error.
+process.on('warning', ({ name, message }) => {
+  if (name === warningName) tell({ type: 'warning', text: message });
 });
 // The system closes the channel however the test ends. If we are killed ourselves, the guard of the run cleans up.
 process.once('disconnect', () => void leave());

@@ -10,12 +10,17 @@ import { installAppModule } from '../../system/user-app.js';
 import { importUserModule } from '../../system/user-module.js';
 import { readPreset } from '../preset.js';
 import type { ClusterPlan } from './calls.js';
+import { headlessWay, settingWarnings } from '../../preset/setting-warnings.js';
+import { givenSettingsOf } from '../../preset/overrides.js';
+import { warn } from '../warnings.js';
 
 /** Throws a one-sentence TypeError if the plan is invalid. */
 export async function readPlan(plan: ClusterPlan): Promise<{ readonly preset: Preset; readonly pace: PaceName }> {
   const overrides = [...(await settingsOfApp(plan.app)), ...plan.overrides];
   const preset = readPreset(plan.preset, join(plan.packageFolder, 'presets'), drawSeed(), {}, overrides);
   const isPaced = overrides.some((override) => override.startsWith('pace='));
+  for (const warning of settingWarnings(preset, givenSettingsOf(preset, plan.overrides), headlessWay(isPaced)))
+    warn(warning);
   return { preset, pace: isPaced ? preset.pace : (preset.headlessPace ?? 'full') };
 }
 

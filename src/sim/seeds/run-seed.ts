@@ -21,6 +21,7 @@ import { formatThousands } from '../../views/words/words.js';
 import { createTraceHash, type TraceHash } from './trace-hash.js';
 import { type IdleFault, IdleFaults } from '../../views/trace/idle-faults.js';
 import { planEndMsOf, timeLimitMsOf, withLoadEnded } from '../../schema/planned-requests.js';
+import { SkippedSlot } from '../../views/plan/skipped-slot.js';
 
 export type SeedRunOptions = {
   readonly preset: Preset;
@@ -53,7 +54,7 @@ export type SeedResult = {
   readonly checks?: readonly LearnerOutputCheck[];
   /** Hash of the trace; null if `isHashed` is false. */
   readonly hash: string | null;
-  /** The preset's faults that never acted. Present only for `runPreset`, and not after a violation. */
+  /** The preset's faults that never acted. Absent after a violation. A random run keeps only `skip-slot`. */
   readonly idleFaults?: readonly IdleFault[];
   /** The steps of a random walk, as text. */
   readonly strokes?: readonly string[];
@@ -206,6 +207,7 @@ const over: RunEnding = { kind: 'over', reason: 'the simulation is over' };
 class TraceJudge {
   readonly #judge: Judge;
   readonly #hash: TraceHash | null;
+  readonly #skippedSlot = new SkippedSlot();
   #records = 0;
 
   constructor(
@@ -226,6 +228,7 @@ class TraceJudge {
     const passed = record.kind === 'run' ? { ...record, preset: { ...record.preset, pace: this.pace } } : record;
     this.#records++;
     this.#judge.fold(passed);
+    this.#skippedSlot.fold(passed);
     this.onRecord(passed);
   }
 
@@ -233,6 +236,16 @@ class TraceJudge {
     const { stuck } = this.#judge.verdict();
     const { verdict, endRecord } = this.#judge.finish(ending);
     this.onRecord(endRecord);
-    return { events, records: this.#records + 1, decrees, verdict, outcome, stuck, hash: this.#hash?.digest() ?? null };
+    const idleFaults = this.#skippedSlot.list();
+    const result = {
+      events,
+      records: this.#records + 1,
+      decrees,
+      verdict,
+      outcome,
+      stuck,
+      hash: this.#hash?.digest() ?? null,
+    };
+    return idleFaults === undefined || verdict.state === 'violated' ? result : { ...result, idleFaults };
   }
 }

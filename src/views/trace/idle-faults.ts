@@ -30,6 +30,7 @@ import { createPresetClock } from './preset-clock.js';
 import { RunningTime } from './running-time.js';
 import { parseWithLeader, timedCommandOf } from '../../faults/grammar/timed-command.js';
 import { isPlainFault, writtenEventCountOf } from '../../schema/planned-requests.js';
+import { SkippedSlot } from '../plan/skipped-slot.js';
 
 type FaultPlan = Pick<Preset, 'rules' | 'groups' | 'crashes' | 'events'>;
 
@@ -42,6 +43,7 @@ export type IdleFault = {
     | 'spared'
     | 'in a step'
     | 'not triggered'
+    | 'not reached'
     | 'empty'
     | 'other links'
     | 'skipped'
@@ -88,6 +90,7 @@ export class IdleFaults {
   readonly #untoldEvents = new Map<number, IdleFault>();
   readonly #skipped: IdleFault[] = [];
   #planWarnings: PlanWarnings | null = null;
+  readonly #skippedSlot = new SkippedSlot();
   #writtenCount = 0;
   #plannedRules: readonly FaultRule[] = [];
   #plannedGroups: readonly FaultSettings['groups'][] = [];
@@ -107,6 +110,7 @@ export class IdleFaults {
     if (record.atMs > this.#lastAtMs) this.#lastAtMs = record.atMs;
     if (record.kind === 'run') this.#planWarnings = new PlanWarnings(record.preset);
     this.#planWarnings?.fold(record);
+    this.#skippedSlot.fold(record);
     switch (record.kind) {
       case 'run':
         this.#undone = new UndoneActions(record.preset.configuration, isSimulatedRun(record));
@@ -147,6 +151,7 @@ export class IdleFaults {
       ...emptyRulesIn(rules, preset),
       ...missedEndsIn({ rules, groups, events: events.flatMap((event) => this.#meanings.get(event) ?? event) }, preset),
       ...this.#skipped,
+      ...(this.#skippedSlot.list() ?? []),
       ...(this.#planWarnings?.list() ?? []).map(
         ({ topic, text }): IdleFault => ({ fault: topic, cause: 'plan', hint: text }),
       ),
@@ -406,6 +411,7 @@ const causeTexts: { readonly [Cause in IdleFault['cause']]: string } = {
   spared: 'the messages that matched were spared by chance, or reached no running node',
   'in a step': 'a pause begins between two steps, and the node ended before that',
   'not triggered': 'the node never came to that step',
+  'not reached': 'the first leader did not get to that slot. Choose a lower one, or send more commands',
   'other links': 'no fault has exactly these links',
   skipped: '',
   plan: '',

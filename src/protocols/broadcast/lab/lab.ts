@@ -4,7 +4,7 @@ import type { Lab } from '../../../sim/lab.js';
 import { slotCoverage } from '../../slots/lab/coverage.js';
 import { broadcastCombinations, broadcastCoverageGoals } from './coverage.js';
 import { runBroadcastWalk } from './run-walk.js';
-import { runBroadcastSchedule } from './schedule.js';
+import { runBroadcastSchedule, drawnBroadcastSettings } from './schedule.js';
 import { broadcastShrinker } from './shrinker.js';
 
 /**
@@ -16,6 +16,7 @@ const broadcastEventsMin = 3_000;
 export const broadcastLab: Lab = {
   name: { withArticle: 'an atomic broadcast', bare: 'atomic broadcast' },
   scheduleFor: () => (options) => runBroadcastSchedule({ ...options, eventsMin: broadcastEventsMin }),
+  drawnSettingsOf: (preset, mode) => (mode === 'swarm' ? drawnBroadcastSettings(preset) : []),
   coverage: slotCoverage(broadcastCoverageGoals),
   walk: { run: runBroadcastWalk, combinations: broadcastCombinations },
   shrinker: broadcastShrinker,

@@ -9,7 +9,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import { hashNumbers, type Random, seededRandom } from '../../../faults/random.js';
 import { noFault } from '../../../faults/settings.js';
-import { type CrashPlan, type Preset, withoutNarration } from '../../../schema/preset.js';
+import { type CrashPlan, type Preset, withoutNarration, plannedRequestCount } from '../../../schema/preset.js';
 import { createClusterView } from '../../../views/cluster/cluster-view.js';
 import { learnerOutputChecks, notLearnedReason } from '../../../views/cluster/course-checks.js';
 import type { ClusterView } from '../../../views/trace/node-view.js';
@@ -40,6 +40,9 @@ import { drawNodesToStop, PersistedConfigurations } from './persisted-configurat
 import { crashPoints } from '../../../paxos/node-runner.js';
 import type { MessageType } from '../../../paxos/message.js';
 import { withLossRatio } from '../../../faults/rules.js';
+import { drawnLimit, drawnStorage } from '../../../sim/schedules/drawn-settings.js';
+import type { SettingRemark } from '../../../schema/setting-remark.js';
+import { maxOf } from '../../../collections/long-lists.js';
 
 export type BroadcastScheduleOptions = WorldOptions & {
   /** The test keeps adding rounds of faults and recovery until it has produced at least this many events. */
@@ -159,16 +162,32 @@ function reportOf(view: ClusterView, mustFinish: boolean) {
 const unfinishedWorkIn = (view: ClusterView): string | null =>
   notLearnedReason(view) ?? learnerOutputChecks(view).find(({ state }) => state !== 'OK')?.text ?? null;
 
+const windowChoices = [4, 32];
+const batchMaxChoices = [1, 3, 8];
+const valuesMin = 5;
+const valuesMax = 40;
+
+export function drawnBroadcastSettings(preset: Preset): readonly SettingRemark[] {
+  const { window, batchMax } = logSettingsOf(preset.configuration);
+  const values = maxOf(preset.clients.map(plannedRequestCount), 0);
+  return [
+    drawnStorage(preset),
+    ...drawnLimit('broadcast.window', window, windowChoices),
+    ...drawnLimit('broadcast.batch', batchMax, batchMaxChoices),
+    ...['values', 'clients.values'].flatMap((key) => drawnLimit(key, values, [valuesMin, valuesMax])),
+  ];
+}
+
 /** Randomizes the preset's settings for one run. Clients submit only a few values, to keep the run short. */
 function drawPreset(random: Random, preset: Preset): Preset {
   const { configuration } = preset;
   const log = logSettingsOf(configuration);
   const drawn = {
     ...log,
-    window: Math.min(log.window, pick(random, [4, 32])),
-    batchMax: Math.min(log.batchMax, pick(random, [1, 3, 8])),
+    window: Math.min(log.window, pick(random, windowChoices)),
+    batchMax: Math.min(log.batchMax, pick(random, batchMaxChoices)),
   };
-  const count = random.between(5, 40);
+  const count = random.between(valuesMin, valuesMax);
   const clients = preset.clients.map((client) => {
     const { values } = client;
     if (values === undefined) return client;

@@ -12,6 +12,8 @@ import {
   type ProtocolPresets,
 } from '../../../preset/protocol-presets.js';
 import { commonPresetFields, commonProblemsOf } from '../../../preset/common-fields.js';
+import { broadcastBugNames } from '../../../paxos/bugs.js';
+import { type GivenSetting, ignored, type SettingRemark } from '../../../schema/setting-remark.js';
 
 export const broadcastPresets = {
   family: 'multicast',
@@ -20,6 +22,18 @@ export const broadcastPresets = {
   presetOf: multicastPresetOf,
   sectionsByShortName,
   missingWorkload: missingBroadcastValues,
+  unusedSettings: unusedValueCount,
+  bugs: [
+    ...broadcastBugNames,
+    // The broadcast shares these rules with the replicated log.
+    'omits-slots-from-promise',
+    'one-part-is-a-promise',
+    'wiped-member-votes',
+    'adopts-lowest-pvalue',
+    'proposes-over-reports',
+    'decides-across-ballots',
+    'executes-again',
+  ],
 } as const satisfies ProtocolPresets<typeof multicastShape>;
 
 function keyOfLogProblem(data: unknown): Problem | null {
@@ -56,4 +70,10 @@ function missingBroadcastValues({ clients, expect }: Preset): MissingWorkload | 
     advice: 'to make each client submit 100 random values, use --set values=100',
     suggestedOverride: 'values=100',
   };
+}
+
+function unusedValueCount({ clients }: Preset, given: readonly GivenSetting[]): readonly SettingRemark[] {
+  const count = given.findLast(({ key }) => key === 'values')?.value;
+  if (clients.some(({ values }) => values?.given.length === 0 && values.count === count)) return [];
+  return [ignored(['values'], 'every client has "values" of its own; change those, as in --set clients.0.values=10')];
 }

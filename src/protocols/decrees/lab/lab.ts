@@ -6,6 +6,7 @@ import { decreeCoverage } from './coverage.js';
 import { defaultDecreeProfile, type SingleDecreeFaultProfile } from './faults.js';
 import { runSingleDecreeSchedule } from './schedule.js';
 import { decreeShrinker } from './shrinker.js';
+import { drawnStorage } from '../../../sim/schedules/drawn-settings.js';
 
 /** Minimum number of events in a random-fault run of single-decree Paxos. */
 export const singleDecreeEventsMin = 2_000;
@@ -16,6 +17,7 @@ export const decreesLab: Lab = {
     const profile = decreeProfileFor(bug);
     return (options) => runSingleDecreeSchedule({ ...options, profile, eventsMin: singleDecreeEventsMin });
   },
+  drawnSettingsOf: (preset) => [drawnStorage(preset)],
   coverage: decreeCoverage,
   shrinker: decreeShrinker,
 };

@@ -11,6 +11,7 @@ import {
 } from '../../../preset/protocol-presets.js';
 import { commonPresetFields, commonProblemsOf } from '../../../preset/common-fields.js';
 import { singleDecreeShape, type SingleDecreeShape } from './shape.js';
+import { singleDecreeBugNames } from '../../../paxos/bugs.js';
 
 export const decreesPresets = {
   family: 'decrees',
@@ -18,6 +19,7 @@ export const decreesPresets = {
   shape: singleDecreeShape,
   presetOf: singleDecreePresetOf,
   missingWorkload: missingProposedValue,
+  bugs: singleDecreeBugNames,
 } as const satisfies ProtocolPresets<typeof singleDecreeShape>;
 
 function singleDecreePresetOf(shape: SingleDecreeShape, origin: PresetOrigin): PresetConversion {

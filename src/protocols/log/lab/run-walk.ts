@@ -33,6 +33,12 @@ const stepsBeforeLossMax = 4;
 /** Only a sixth of the walks over a log have no supervisor, which their accidents require. */
 const logWalksPerAccident = 4;
 
+export const walkChoices = {
+  windowChoices: [2, 4, 8],
+  batchMaxChoices: [1, 2],
+  snapshotEveryChoices: [1, 2, 5, 1000, 1000],
+};
+
 export function runLogWalk(options: WalkRunOptions, random: Random): WalkOutcome {
   const logSettings = randomizeLogSettings(random, logSettingsOf(options.preset.configuration));
   const preset = {
@@ -123,9 +129,9 @@ function pickLostReplicas({ walk, replicas, voterTracker }: LogWalk): readonly M
 /** Returns random log settings for a walk. */
 const randomizeLogSettings = (random: Random, log: LogSettings): LogSettings => ({
   ...log,
-  window: Math.min(log.window, pick(random, [2, 4, 8])),
-  batchMax: Math.min(log.batchMax, pick(random, [1, 2])),
-  snapshotEvery: Math.min(log.snapshotEvery, pick(random, [1, 2, 5, 1000, 1000])),
+  window: Math.min(log.window, pick(random, walkChoices.windowChoices)),
+  batchMax: Math.min(log.batchMax, pick(random, walkChoices.batchMaxChoices)),
+  snapshotEvery: Math.min(log.snapshotEvery, pick(random, walkChoices.snapshotEveryChoices)),
   quorums: drawQuorums(random, log),
 });
 

@@ -16,6 +16,8 @@ import { commonPresetFields, commonProblemsOf } from '../../../preset/common-fie
 import { logSettingsOf } from '../../../paxos/layout.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 import { unfitCommandsWarning } from './unfit-commands.js';
+import { logBugNames } from '../../../paxos/bugs.js';
+import { ignored, type SettingRemark } from '../../../schema/setting-remark.js';
 
 export const logPresets = {
   family: 'log',
@@ -24,6 +26,8 @@ export const logPresets = {
   presetOf: logPresetOf,
   sectionsByShortName: new Map(logSettingNames.map((name) => [name, 'log'])),
   warning: unfitCommandsWarning,
+  unusedSettings: unusedLogFolder,
+  bugs: logBugNames,
   withoutConflictingKey,
   missingWorkload: ({ clients, configuration }) => missingLogWorkload(clients, logSettingsOf(configuration).app),
 } as const satisfies ProtocolPresets<typeof logShape>;
@@ -78,6 +82,13 @@ function withoutConflictingKey(data: unknown, path: DataPath): unknown {
   if (path.join('.') !== 'f' || typeof nodes !== 'object' || nodes === null) return data;
   const { replicas: _, ...others } = nodes as { readonly replicas?: unknown };
   return { ...data, nodes: others };
+}
+
+function unusedLogFolder({ logFolder, configuration }: Preset): readonly SettingRemark[] {
+  if (logFolder === undefined || logSettingsOf(configuration).app === 'chat') return [];
+  return [
+    { ...ignored(['log.log-dir'], 'only real replicas of the app "chat" write files there'), isAlsoForFile: true },
+  ];
 }
 
 const exampleCommands: { readonly [app in AppName]: string } = {

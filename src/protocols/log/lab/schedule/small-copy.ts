@@ -8,6 +8,7 @@ import type { LogSettings } from '../../../../paxos/settings/log-settings.js';
 import type { Workload } from '../../../../paxos/settings/workload.js';
 import { majorityQuorums } from '../../../../paxos/quorum.js';
 import type { ClientPlan, Preset } from '../../../../schema/preset.js';
+import type { SettingRemark } from '../../../../schema/setting-remark.js';
 
 /** Maximum number of operations, over all clients. */
 export const smallPresetCommandsMax = 40;
@@ -32,7 +33,7 @@ export function smallPresetOf(preset: Preset): Preset {
   const kept = clients.slice(0, clientsMax);
   const nodes = new Set<NodeId>([...small.members, ...small.joiners, ...kept]);
   const plans = preset.clients.filter(({ node }) => nodes.has(node));
-  const share = Math.max(1, Math.floor(smallPresetCommandsMax / Math.max(1, plans.length)));
+  const share = shareOf(plans.length);
   const configuration = { proposers: [], acceptors: [], learners: [], clients: kept, log: small };
   return {
     ...preset,
@@ -44,6 +45,35 @@ export function smallPresetOf(preset: Preset): Preset {
     crashes: [],
     events: [],
   };
+}
+
+const shareOf = (clientCount: number): number =>
+  Math.max(1, Math.floor(smallPresetCommandsMax / Math.max(1, clientCount)));
+
+export function loweredSettingsOf({ configuration, clients }: Preset): readonly SettingRemark[] {
+  const log = logSettingsOf(configuration);
+  const workloads = clients.flatMap(({ workload }) => workload ?? []);
+  const loads = workloads.filter((workload) => workload.type === 'load');
+  const lists = workloads.filter((workload) => workload.type === 'lanes');
+  const counts = workloads.map((workload) => countOperations(workload) ?? Number.POSITIVE_INFINITY);
+  const countKeys = ['clients.lanes', 'clients.keys', 'clients.times', 'clients.load.operations'];
+  const limits: readonly (readonly [keys: string[], values: number[], max: number, unit: string])[] = [
+    [['f', 'nodes.replicas'], [log.members.length], membersMax, 'replicas'],
+    [['log.quorums'], [log.members.length], membersMax, 'replicas, and takes a majority of them'],
+    [['nodes.joiners'], [log.joiners.length], joinersMax, 'joiners'],
+    [['log.window'], [log.window], windowMax, 'slots at a time'],
+    [['log.batch'], [log.batchMax], batchSizeMax, 'commands in a slot'],
+    [['log.snapshot-every'], [log.snapshotEvery], snapshotEveryMax, 'slots between snapshots'],
+    [['clients.count'], [clients.length], clientsMax, 'clients'],
+    [countKeys, counts, shareOf(Math.min(clients.length, clientsMax)), 'operations for each client'],
+    [['clients.after'], clients.map(({ afterMs }) => afterMs), startDelayMaxMs, 'ms'],
+    [['clients.pause'], lists.map((list) => list.pauseMaxMs), pauseMaxMs, 'ms'],
+    [['clients.load.outstanding'], loads.map((load) => load.outstanding), outstandingRequestsMax, 'at a time'],
+    [['clients.load.bytes'], loads.map(({ bytes }) => bytes), commandBytesMax, 'bytes'],
+  ];
+  return limits
+    .filter(([, values, max]) => values.some((value) => value > max))
+    .map(([keys, , max, unit]) => ({ keys, text: `is limited: --small allows at most ${max} ${unit}` }));
 }
 
 function smallLogSettings(log: LogSettings): LogSettings {
