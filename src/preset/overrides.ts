@@ -135,12 +135,15 @@ function withoutConflictingKey(data: unknown, path: DataPath): unknown {
 
 /** Reads the keys of the `--set` options from which `preset` was made. */
 export function givenSettingsOf(preset: Preset, texts: readonly string[]): readonly GivenSetting[] {
-  return texts.flatMap((text) => {
+  const overrides = texts.flatMap((text) => {
     const parsed = parseOverride(text);
     if (typeof parsed === 'string') return [];
-    const { path, value } = parsed;
-    const section = kindOfPreset(preset)?.sectionsByShortName?.get(String(path[0]));
-    const written = [section, ...path].filter((part) => typeof part === 'string').join('.');
+    const section = kindOfPreset(preset)?.sectionsByShortName?.get(String(parsed.path[0]));
+    return section === undefined ? parsed : { ...parsed, path: [section, ...parsed.path] };
+  });
+  const lastByPath = new Map(overrides.map((override) => [formatPath(override.path), override]));
+  return [...lastByPath.values()].map(({ text, path, value }) => {
+    const written = path.filter((part) => typeof part === 'string').join('.');
     const key = written === 'clients' && typeof value === 'number' ? 'clients.count' : written;
     return { text, key, value, leaves: leavesOf(key, value) };
   });

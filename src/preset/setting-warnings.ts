@@ -1,5 +1,5 @@
 /**
- * Warns of the settings that a run does not follow. test/preset/every-setting.slow.test.ts tries every key of the
+ * Warns of the settings that a run does not follow. test/preset/every-setting.test.ts tries every key of the
  * schema, so a new key cannot be ignored in silence.
  */
 import type { Preset } from '../schema/preset.js';

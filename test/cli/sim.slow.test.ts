@@ -289,3 +289,17 @@ describe('seeds on many machines', () => {
     });
   });
 });
+
+test('a search warns once of each setting that it does not follow, and not in its JSON', async () => {
+  const settings = ['skip-slot=9000', 'pace=slow', 'title=skips-prepare', 'quirks=[skips-prepare]'].map(
+    (each) => `--set=${each}`,
+  );
+  const { code, stdout, stderr } = await run('sim', 'replicas', '--seeds', '1..3', '--json', ...settings);
+  expect(code).toBe(0);
+  expect(stderr.match(/\S+ (?:is ignored|never acted)|on purpose/g)).toEqual([
+    'skips-prepare is ignored',
+    'pace=slow is ignored',
+    '9000" never acted',
+  ]);
+  expect(stdout).not.toContain('skip-slot');
+});

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { PaxosError, startCluster } from '../../src/library.js';
 import type { Cluster, ClusterOptions } from '../../src/library/paxos-tui.js';
+import { catchWarnings } from '../caught-warnings.js';
 import { recordsOf, run, start } from '../cli/program.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -125,4 +126,10 @@ test.each([
   [{ record: folder }, 'record needs a file'],
 ])('invalid options are refused: %#', async (options, sentence) => {
   await expect(startCluster(options as ClusterOptions)).rejects.toThrow(sentence);
+});
+
+test("a warning about a setting reaches the test's own process", async () => {
+  catchWarnings();
+  await open({ set: { lesson: 3 } });
+  expect(process.emitWarning).toHaveBeenCalledWith(expect.stringContaining('lesson=3 is ignored'), 'PaxosWarning');
 });

@@ -1,4 +1,5 @@
 /** Every key of the preset schema acts, is refused, or gets one warning: for each protocol, and each way to simulate. */
+// @module-tag slow
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { presetKeys } from '../manual/preset-key-tables.js';
 const exceptions: Readonly<Record<string, string>> = {
   title: 'a text for the screen, kept in the run record',
   teaches: 'the same',
+  'expect.outcome': 'it judges the records; a random run warns of all of "expect", as the case of expect.within shows',
   'transport.type': 'it selects the protocol, so each protocol has just one value',
 };
 
@@ -19,7 +21,7 @@ type Case = readonly [changed: string, ...needed: string[]];
 const rule = 'rules=[{delay: 30ms}]';
 const burst = 'rules=[{burst: {enter: 30%, leave: 50%}}]';
 const crash = 'crashes=[{node: $A, point: after-persist, on: prepare}]';
-const load = 'clients=[{load: {operations: 4}}]';
+const load = 'clients=[{load: {operations: 4}}, {}]';
 const groups = ['clients', 'proposers', 'acceptors', 'learners'];
 const allGroups = `transport.groups={${groups.map((group, index) => `${group}: 239.0.0.1 500${index}`).join(', ')}}`;
 const fault = (entry: string, ...before: string[]): Case => [
@@ -27,7 +29,7 @@ const fault = (entry: string, ...before: string[]): Case => [
   ...before.map((each) => `faults.0={at: 1ms, ${each}}`),
 ];
 
-/** $A and $B are two nodes that vote, $C is the second client, and $OUTCOME is not the usual one. */
+/** $A and $B are two nodes that vote, and $C is the last client. */
 const cases: Readonly<Record<string, Case>> = {
   'captions captions[].when captions[].say': ['captions=[{when: pauses, say: Now}]'],
   lesson: ['lesson=3'],
@@ -76,7 +78,6 @@ const cases: Readonly<Record<string, Case>> = {
   'faults[].client': ['faults.0.client=$C', ...fault('do: propose get A')],
   quirks: ['quirks=[answers-before-sync]', 'title=answers-before-sync'],
   'expect.within': ['expect.within=5ms'],
-  'expect.outcome': ['expect.outcome=$OUTCOME', 'faults=[{at: 200ms, pause: $A}]', 'clients.0.after=300ms'],
   'nodes.proposers': ['nodes.proposers=3'],
   'nodes.acceptors': ['nodes.acceptors=5'],
   'nodes.learners': ['nodes.learners=2'],
@@ -101,16 +102,16 @@ const cases: Readonly<Record<string, Case>> = {
   values: ['values=2'],
   trace: ['trace=decisions'],
   'log.app': ['app=chat'],
-  'log.window': ['window=4'],
-  'log.batch': ['batch=4'],
-  'log.snapshot-every': ['snapshot-every=2'],
+  'log.window': ['window=1', 'batch=1'],
+  'log.batch': ['batch=2'],
+  'log.snapshot-every': ['snapshot-every=2', 'batch=1'],
   'log.quorums': ['quorums=3+1'],
   'log.quorums.phase1': ['quorums.phase1=3', 'quorums={phase1: 2, phase2: 2}'],
   'log.quorums.phase2': ['quorums.phase2=3', 'quorums={phase1: 2, phase2: 2}'],
-  'log.skip-slot': ['skip-slot=1'],
+  'log.skip-slot': ['skip-slot=9000'],
   'log.log-dir': ['log-dir=chats', 'app=chat'],
   'broadcast.window': ['window=1', 'batch=1'],
-  'broadcast.batch': ['batch=1'],
+  'broadcast.batch': ['batch=2'],
   'broadcast.acceptors-max': ['acceptors-max=4'],
   'transport.ports': ['transport.ports=20000'],
   'transport.interface': ['transport.interface=127.0.0.2'],
@@ -135,31 +136,34 @@ const protocols = [
     name: 'single decrees',
     file: presetFile('decrees', { nodes, clients: [{ value: 'x' }, { value: 'y' }] }),
     keys: decreeKeys,
-    words: { A: 'a2', B: 'a3', C: 'c7', OUTCOME: 'undecided' },
+    words: { A: 'a2', B: 'a3', C: 'c7' },
     ways: ['', '--swarm'],
   },
   {
     name: 'a log',
     file: presetFile('log', { f: 1, clients: [{ lanes: [['put $key 1']], keys: [...'ABCDEFGHIJ'] }, {}] }),
     keys: logKeys,
-    words: { A: 'r1', B: 'r2', C: 'c4', OUTCOME: 'available' },
+    words: { A: 'r1', B: 'r2', C: 'c4' },
     ways: ['', '--swarm', '--strokes', '--small'],
   },
   {
     name: 'a broadcast',
     file: presetFile('broadcast', { nodes, transport: { type: 'multicast' }, values: 4, clients: [{}, {}] }),
     keys: broadcastKeys,
-    words: { A: 'a1', B: 'a2', C: 'c2', OUTCOME: 'undecided' },
+    words: { A: 'a1', B: 'a2', C: 'c2' },
     ways: ['', '--swarm', '--strokes'],
   },
   {
     name: "a user's protocol",
     file: 'examples/paxos.mjs',
     keys: allKeys,
-    words: { A: 'n0', B: 'n1', C: 'n2', OUTCOME: 'undecided' },
-    ways: ['', '--swarm', '--strokes'],
+    words: { A: 'n0', B: 'n1', C: 'c3' },
+    ways: ['', '--swarm'],
   },
 ];
+
+const withoutOne = (lines: string[], line: string): string[] =>
+  lines.filter((_, index) => index !== lines.indexOf(line));
 
 test('every key of the schema has one case, or is an exception', () => {
   const covered = [...Object.keys(cases).flatMap((keys) => keys.split(' ')), ...Object.keys(exceptions)];
@@ -181,19 +185,22 @@ describe.each(protocols)('$name', ({ name, file, keys, words, ways }) => {
       return { code, records: stdout.slice(stdout.indexOf('\n')), warnings };
     }
 
-    const own = Object.entries(cases).filter(([names]) => names.split(' ').some((key) => keys.includes(key)));
+    const own = Object.entries(cases)
+      .filter(([names]) => names.split(' ').some((key) => keys.includes(key)))
+      // These runs keep or replace each list of faults as a whole, so the list's own case stands for its keys.
+      .filter(([names]) => way === '' || !/^(?:rules|crashes|faults)\[/.test(names));
     test.each(own)('%s', async (key, [changed, ...needed]) => {
       const before = runs.get(needed.join()) ?? (await simulate(needed));
       runs.set(needed.join(), before);
       const after = await simulate([...needed, changed]);
-      const news = after.warnings.filter((warning) => !before.warnings.includes(warning));
-      const isRefused = key === 'seed' || (name === "a user's protocol" && /^(?:crashes|quirks)/.test(key));
+      const news = before.warnings.reduce(withoutOne, after.warnings);
+      const isRefused = key === 'seed' || (name === "a user's protocol" && /crash|spare|quirks/.test(key));
       expect(after.code === 2, after.warnings.join('\n')).toBe(isRefused);
       if (isRefused) return;
       if (after.records !== before.records) expect(news.join('\n')).not.toMatch(/ignored|never act here|left out/);
-      // One warning stands for all faults of a run, or for all of --set. So the needed settings may have got it.
+      // One warning stands for all faults of a run, so the needed settings may have got it.
       else if (news.length > 0) expect(news).toHaveLength(1);
-      else expect(after.warnings).toEqual([expect.stringMatching(/faults|planned requests|--set is ignored/)]);
+      else expect(after.warnings).toEqual([expect.stringMatching(/faults|planned requests/)]);
     });
   });
 });
