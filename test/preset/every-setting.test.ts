@@ -111,7 +111,7 @@ const cases: Readonly<Record<string, Case>> = {
   'log.skip-slot': ['skip-slot=9000'],
   'log.log-dir': ['log-dir=chats', 'app=chat'],
   'broadcast.window': ['window=1', 'batch=1'],
-  'broadcast.batch': ['batch=2'],
+  'broadcast.batch': ['batch=2', 'batch=1'],
   'broadcast.acceptors-max': ['acceptors-max=4'],
   'transport.ports': ['transport.ports=20000'],
   'transport.interface': ['transport.interface=127.0.0.2'],

@@ -5,7 +5,7 @@ import type { TraceRecord } from '../../schema/trace.js';
 export class SkippedSlot {
   /** Null without the setting, if the trace cannot tell, and for slot 0, at which every first leader begins. */
   #slot: number | null = null;
-  /** The ballots that have proposed in slot 0. No other one can be a first leader's. */
+  /** The ballots that may have proposed a new value in slot 0. No other one can be a first leader's. */
   readonly #firstBallots: Ballot[] = [];
   #isReached = false;
 
@@ -17,7 +17,8 @@ export class SkippedSlot {
     if (this.#slot === null || this.#isReached) return;
     if (record.kind === 'step') {
       for (const effect of record.effects)
-        if (effect.type === 'propose') this.#foldProposals(effect.proposal.ballot, effect.decree, 1);
+        if (effect.type === 'propose' && effect.adoptedFrom === null)
+          this.#foldProposals(effect.proposal.ballot, effect.decree, 1);
     } else if (record.kind === 'facts') {
       for (const fact of record.facts)
         if (fact.type === 'proposed') this.#foldProposals(fact.ballot, fact.first, fact.digests.length);
