@@ -69,14 +69,16 @@ export function createTargetOpener(
     const isSimulated = to.isSimulated || computer === null;
     const seed = isSimulated ? { seed: defaultSeed } : {};
     const steps = name === named ? optionsFor(to).steps : undefined;
+    const fileWarnings: string[] = [];
+    const warn = (sentences: string): void => void fileWarnings.push(sentences.replaceAll('\n', '; '));
     const loaded = await loadRun(
       name,
-      { overrides: typedFor(to), isNamed: name === named, steps, ...seed },
+      { overrides: typedFor(to), isNamed: name === named, steps, warn, ...seed },
       installation,
     );
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
     const unused = await loadSettingWarnings(loaded.preset, optionsFor(to).set, { isSimulated, hasDashboard: true });
-    const warning = [presetWarningOf(loaded.preset) ?? [], unused].flat().join('. ') || null;
+    const warning = [presetWarningOf(loaded.preset) ?? fileWarnings, unused].flat().join('. ') || null;
     const start = async (): Promise<OpenRunResult> => {
       const opened = await startPreset(loaded, isSimulated, to.isPaused ?? options.paused === true);
       if (!('session' in opened)) return opened;
