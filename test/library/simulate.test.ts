@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/library.js';
+import { catchWarnings } from '../caught-warnings.js';
 
 test('a run has a verdict, the answers to its clients and a recording with its faults', () => {
   const run = simulate({ preset: 'replicas', seed: 7, faults: [{ at: '2s', kill: 'r0' }] });
@@ -71,4 +72,13 @@ test('the invariants of a protocol see only the nodes that run', () => {
 test('a count of seeds may be a text, as from the environment', () => {
   expect(simulate({ preset: 'run', seeds: '3' }).seeds).toEqual({ asked: 3, ran: 3, failed: 0 });
   expect(() => simulate({ preset: 'run', seeds: 'many' as '3' })).toThrow(RangeError);
+});
+
+test('random faults warn once that they choose the storage themselves', () => {
+  catchWarnings();
+  const preset = { nodes: { proposers: 1, acceptors: 1, learners: 1 }, clients: [{ value: 1 }], storage: 'memory' };
+  simulate({ preset, seed: 1 });
+  expect(process.emitWarning).not.toHaveBeenCalled();
+  for (const seed of [1, 2]) simulate({ preset, seed, faults: 'random' });
+  expect(process.emitWarning).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"storage"'), 'PaxosWarning');
 });
