@@ -51,6 +51,8 @@ test.each([
   ['skip-slot', '--headless', 'log-dir=x', null],
   ['stress', '--swarm', 'batch=100', 'is only an upper limit: each random run draws its own, of at most 4'],
   ['stress', '--swarm', 'batch=1', null],
+  ['failover', '--swarm', 'quorums=4+2', 'a quarter of the random runs draw their own'],
+  ['replicas', '--swarm', 'quorums=3+1', null],
   ['stress', '--small', 'batch=100', 'is limited: --small allows at most 4 commands'],
   ['stress', '--small', 'batch=4', null],
   ['stress', '--small', 'clients=9', 'at most 3 clients'],

@@ -11,7 +11,7 @@ import { footerRows, press, screenOf, stateAt, factsOf, feedOf } from './scene.j
 import { openDashboard } from './simulated-dashboard.js';
 
 async function openReplicas(disguise?: (session: Session) => Session) {
-  const run = await openDashboard('replicas', 1, false, disguise, ['pace=full']);
+  const run = await openDashboard('replicas', 1, false, disguise, ['pace=full', 'rules=[{duplicate: 1%}]']);
   await run.pass(100);
   return run;
 }
@@ -45,6 +45,7 @@ test('the offered line is shown whole at 80x24, and is accepted', async () => {
     [':', 'set y 8', 'put y 8'],
     [':', 'propose set y 8', 'put y 8'],
     [':', 'columns leader c3', 'columns r0 c3'],
+    [':', 'heal r0', 'heal all'],
   ] as const) {
     const refused = press(state, facts, key, ...typed, 'enter').state;
     expect(footerRows(refused, facts).join(' ').replace(/ +/g, ' ')).toContain(`Try: ${offer}`);

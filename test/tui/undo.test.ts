@@ -171,7 +171,7 @@ test('commands that are malformed or have nothing to act on are refused', () => 
     ['undo', 'There is nothing to undo. You can undo only changes made in this dashboard.'],
     ['release all', 'Nothing is held.'],
     ['release a2', 'Type "release all" to release all held messages. To release just one, press Esc, then h.'],
-    ['heal now', '"now" is not understood.'],
+    ['heal now', '"now" is not understood. Try: heal all'],
     ['los 20%', '"los" is not a command; did you mean loss?'],
   ]) {
     run.command(text ?? '');

@@ -118,7 +118,7 @@ export function parseFaultAction(text: string, scene: CommandScene): ParseResult
   const [verb = '', ...words] = splitFaultWords(text);
   const fixed = fixedCommands.get([verb, ...words].join(' '));
   if (fixed !== undefined) return parsedValue(fixed);
-  if (verb === 'heal') return requestRejected(`"${words.join(' ')}" is not understood.`);
+  if (verb === 'heal') return requestRejected(`"${words.join(' ')}" is not understood. Try: heal all`);
   if (verb === 'release') return requestRejected('Type "release all" to release all held messages.');
   const fault = parseFault(replaceMessageNames(text, scene.protocol), scene.names, scene.crashExampleOf);
   return fault.ok && fault.value.type === 'links' && verb === 'mend'

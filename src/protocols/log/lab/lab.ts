@@ -8,7 +8,7 @@ import { logBugSetupOf } from './bug-setups.js';
 import { logCombinations, logCoverageGoals } from './coverage.js';
 import { runLogWalk, walkChoices } from './run-walk.js';
 import { defaultLogProfile, type LogFaultProfile } from './schedule/log-faults.js';
-import { runLogSchedule } from './schedule/log-schedule.js';
+import { drawnQuorumsMembersMin, runLogSchedule } from './schedule/log-schedule.js';
 import { smallPresetOf, loweredSettingsOf } from './schedule/small-copy.js';
 import { logShrinker } from './shrinker.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
@@ -25,16 +25,19 @@ export const logScheduleWith =
   (options) =>
     runLogSchedule({ ...options, logProfile, eventsMin: logEventsMin });
 
+const drawnQuorums = { keys: ['log.quorums'], text: 'is not always used: a quarter of the random runs draw their own' };
+
 export const logLab: Lab = {
   name: { withArticle: 'a replicated log', bare: 'replicated log' },
   scheduleFor: (bug) => logScheduleWith(logProfileFor(bug)),
   drawnSettingsOf({ configuration, quirks }, mode) {
-    const { window, batchMax, snapshotEvery } = logSettingsOf(configuration);
+    const { window, batchMax, snapshotEvery, members } = logSettingsOf(configuration);
     const drawn = mode === 'strokes' ? walkChoices : logProfileFor(quirks?.[0] ?? null);
     return [
       ...drawnLimit('log.window', window, drawn.windowChoices),
       ...drawnLimit('log.batch', batchMax, drawn.batchMaxChoices),
       ...drawnLimit('log.snapshot-every', snapshotEvery, drawn.snapshotEveryChoices),
+      ...(members.length < drawnQuorumsMembersMin ? [] : [drawnQuorums]),
     ];
   },
   coverage: slotCoverage(logCoverageGoals),

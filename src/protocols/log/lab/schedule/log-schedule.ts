@@ -273,13 +273,15 @@ function drawPreset(random: Random, preset: Preset, profile: LogFaultProfile): P
  * then needs four members and the other needs two.
  */
 export function drawQuorums(random: Random, { members, quorums }: LogSettings): LogSettings['quorums'] {
-  const isUsual = random.between(0, 3) > 0 || members.length < 4;
+  const isUsual = random.between(0, 3) > 0 || members.length < drawnQuorumsMembersMin;
   if (isUsual) return quorums;
   const { phase1 } = majorityQuorums(members.length);
   const larger = phase1 + 1;
   const smaller = members.length + 1 - larger;
   return random.between(0, 1) === 0 ? { phase1: larger, phase2: smaller } : { phase1: smaller, phase2: larger };
 }
+
+export const drawnQuorumsMembersMin = 4;
 
 const canShareMembership =
   (healthyNodes: ReadonlySet<NodeId>, progress: LogProgress) =>
