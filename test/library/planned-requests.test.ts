@@ -47,5 +47,7 @@ test('a goal that needs a late request is no stall', () => {
 });
 
 test('a protocol has no "leader" that we could know of', () => {
-  expect(() => simulate({ protocol: echo, faults: [{ at: '1s', kill: 'leader' }] })).toThrow('only in our logs');
+  expect(() => simulate({ protocol: echo, faults: [{ at: '1s', kill: 'leader' }] })).toThrow(
+    'only in a fault of our logs',
+  );
 });
