@@ -66,7 +66,8 @@ test('a ring election finishes although its token takes long to go round', () =>
         hasStarted ||= record.kind === 'step' && record.effects.some(({ type }) => type === 'started');
       },
     });
-    world.runUntil(() => hasStarted, { atMs: 30_000, events: 100_000 });
+    // One way round the ring takes up to 10.4 s, and some elections need as long as three.
+    world.runUntil(() => hasStarted, { atMs: 60_000, events: 100_000 });
     if (!hasStarted) late.push(`seed ${seed}: ${delayMs} ms`);
   }
   expect(late).toEqual([]);

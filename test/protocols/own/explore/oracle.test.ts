@@ -61,11 +61,16 @@ describe.each(assumed.map((assumptions, row) => ({ assumptions, row })))('$assum
         if (slow === null) continue;
         compared++;
         expect(statesOf(table, bounds, table.hasRivalTimers), `seed ${seed}`).toEqual([...slow.seen].sort());
-        const { end, text } = exploreProtocol(
+        const { end, text, run } = exploreProtocol(
           userProtocolOf(table, () => {}),
           bounds,
         );
-        expect(end, `seed ${seed}: ${text}`).toBe(slow.isViolated ? 'violated' : 'complete');
+        // The run that confirms a find also fires the timers that are due earlier, so it can exceed the bound.
+        const timeouts = run?.records.filter((each) => each.kind === 'step' && each.input.type === 'timer').length ?? 0;
+        const isViolated =
+          slow.isViolated ||
+          (timeouts > bounds.timeouts && searchSlowly(table, { ...bounds, timeouts }, 100_000)?.isViolated === true);
+        expect(end, `seed ${seed}: ${text}`).toBe(isViolated ? 'violated' : 'complete');
       }
     },
   );
