@@ -30,7 +30,7 @@ export type Lab = {
   loweredSettingsOf?(preset: Preset): readonly SettingRemark[];
   /** How `--shrink` turns a failing run into a short scenario. */
   readonly shrinker?: Shrinker;
-  /** Bugs of another protocol that work here too, because both run the same rule. */
+  /** Bugs of another protocol that `--quirk` accepts here. Those that do not act (`actingBugsOf`) get a warning. */
   readonly borrowedBugs?: readonly BugName[];
   /** How `sim` prints an effect, where it does not use the notation of scenarios. Null uses the notation. */
   effectWords?(effect: Effect, label: NodeLabel, ballotText: BallotFormatter): string | null;
