@@ -2,7 +2,8 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { sliceMs } from '../../src/cluster/run/record-merge.js';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { createClusters } from './clusters.js';
@@ -47,6 +48,23 @@ describe('the end of a run', () => {
     expect(lines.map((line) => toCurrentRecord(JSON.parse(line)))).toEqual(seen.records);
     expect(JSON.parse(lines.at(-1) ?? '')).toMatchObject({ kind: 'end' });
     rmSync(path);
+  });
+
+  test.each(['stop', 'close'] as const)('%s() passes on the end record, however busy the machine is', async (end) => {
+    const { cluster, seen } = await startReady('obedient');
+    const path = cluster.keepTrace(null);
+    // Every slice of work is over after its first piece.
+    let nowMs = Math.ceil(performance.now());
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+      nowMs += sliceMs;
+      return nowMs;
+    });
+    await cluster[end]().finally(() => clock.mockRestore());
+    const lastSeen = seen.records.at(-1);
+    await cluster.close();
+    const lastKept = JSON.parse(readFileSync(path, 'utf8').trimEnd().split('\n').at(-1) ?? '');
+    rmSync(path);
+    expect([lastSeen?.kind, lastKept.kind]).toEqual(['end', 'end']);
   });
 
   test('two clusters at once do not disturb each other', async () => {

@@ -17,7 +17,7 @@ export const mergeBounds = {
 };
 
 /** Listeners may be slow, so sockets and planned faults get their turn after this time. */
-const sliceMs = 8;
+export const sliceMs = 8;
 /** A slice can end only between two batches, and one long record may hold hundreds of operations to check. */
 const batchCharacters = 32 * 1024;
 
