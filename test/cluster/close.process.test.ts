@@ -59,7 +59,7 @@ describe('the end of a run', () => {
       nowMs += sliceMs;
       return nowMs;
     });
-    await cluster[end]().finally(() => clock.mockRestore());
+    await cluster[end]?.().finally(() => clock.mockRestore());
     const lastSeen = seen.records.at(-1);
     await cluster.close();
     const lastKept = JSON.parse(readFileSync(path, 'utf8').trimEnd().split('\n').at(-1) ?? '');

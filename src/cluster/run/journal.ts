@@ -45,6 +45,8 @@ export class Journal {
   /** The supervisor's newest record on each subject since the recording ended, the oldest first. */
   readonly #unrecordedStates = new Map<string, TraceRecord>();
   #sequence = 0;
+  /** Set by the end record. No entry may follow it, since a recording with another last record counts as cut off. */
+  #hasEnded = false;
   #merge: RecordMerge | null = null;
   readonly #arrivalListeners: ((records: readonly TraceRecord[]) => void)[] = [];
 
@@ -75,6 +77,8 @@ export class Journal {
 
   /** Adds a record about those that the listeners have just got. It comes next, however many newer ones wait. */
   insert(entry: JournalEntry, atMs = this.#merge?.passedUntilMs ?? this.nowMs()): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = entry.kind === 'end';
     const record = this.#recordOf(entry, atMs);
     this.#sequence++;
     this.addAll([record], [recordingLine(record)]);

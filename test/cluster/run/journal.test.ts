@@ -27,6 +27,17 @@ test('a listener that subscribes just before the end has all records when close(
   expect(heard).toEqual(['note', 'end']);
 });
 
+test.each([false, true])('a late warning does not follow the end record; with a merge: %s', async (isMerged) => {
+  const journal = new Journal(path.join(folder, `late-${isMerged}`), machineClockMs());
+  const merge = isMerged ? journal.startMerge() : null;
+  journal.add({ kind: 'end', reason: 'over' });
+  journal.note('warning', 'a viewer was refused');
+  if (merge !== null) await new Promise<void>((resolve) => merge.inTurn(journal.nowMs(), resolve));
+  await journal.close();
+  const lines = readFileSync(journal.recording.path, 'utf8').trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line).kind)).toEqual(['end']);
+});
+
 test('close() waits for a slow listener as long as it makes progress', async () => {
   const journal = new Journal(path.join(folder, 'slow'), machineClockMs());
   const parts = 5;
