@@ -80,6 +80,8 @@ type CountedPromise = {
   readonly ballot: Ballot;
   readonly acceptor: Acceptor;
   readonly origin: EvidenceRecord;
+  /** Whether the leader has led in this ballot before. Only then can a vote in it be older than the promise. */
+  readonly isResumed: boolean;
 };
 
 /** Number of latest promises that are remembered for each acceptor. */
@@ -87,7 +89,10 @@ const promisesPerAcceptorMax = 256;
 const forgottenPromiseText = 'a leader counted a promise that is so old that the checker has forgotten it';
 
 export class PromiseCrossCheck {
-  readonly #promised = new Map<Acceptor, Set<number>>();
+  /** For each acceptor, the keys of the ballots to which it has raised its promise, and what raised it. */
+  readonly #promised = new Map<Acceptor, Map<number, 'prepare' | 'vote'>>();
+  /** The key of the ballot in which each node has last led. */
+  readonly #ledBallots = new Map<NodeId, number>();
   #unconfirmed: CountedPromise[] = [];
 
   constructor(
@@ -103,14 +108,22 @@ export class PromiseCrossCheck {
     return this.#unconfirmed[0]?.origin.atMs ?? null;
   }
 
-  recordPromise(acceptor: Acceptor, ballot: Ballot): void {
-    const promised = getOrAdd(this.#promised, acceptor, () => new Set());
-    promised.add(ballotKey(ballot));
+  recordPromise(acceptor: Acceptor, ballot: Ballot, cause: 'prepare' | 'vote' = 'prepare'): void {
+    const promised = getOrAdd(this.#promised, acceptor, () => new Map());
+    promised.set(ballotKey(ballot), cause);
     keepNewest(promised, promisesPerAcceptorMax);
   }
 
+  /** A vote raises the promise to its ballot. The old votes that a node lists at its start raise nothing. */
+  recordVote(acceptor: Acceptor, ballot: Ballot): void {
+    if (acceptor.promised === null || compareBallots(ballot, acceptor.promised.value) > 0)
+      this.recordPromise(acceptor, ballot, 'vote');
+  }
+
   recordCountedPromises(leader: NodeId, ballot: Ballot, acceptors: readonly Acceptor[], origin: EvidenceRecord): void {
-    for (const acceptor of acceptors) this.#unconfirmed.push({ leader, ballot, acceptor, origin });
+    const isResumed = this.#ledBallots.get(leader) === ballotKey(ballot);
+    this.#ledBallots.set(leader, ballotKey(ballot));
+    for (const acceptor of acceptors) this.#unconfirmed.push({ leader, ballot, acceptor, origin, isResumed });
   }
 
   /**
@@ -132,13 +145,15 @@ export class PromiseCrossCheck {
   }
 
   /**
-   * Whether the acceptor may have made this promise. True in three cases:
+   * Whether the acceptor may have made this promise. True in four cases:
    * - The acceptor reported the promise.
+   * - The acceptor may have voted in the ballot first. It then promises without a write, and so without a report.
    * - The acceptor is down, so its report may be lost.
    * - The acceptor was killed, and has restarted with this ballot or a higher one on its disk.
    */
-  #wasGiven({ acceptor, ballot }: CountedPromise): boolean {
-    if (this.#promised.get(acceptor)?.has(ballotKey(ballot)) === true) return true;
+  #wasGiven({ acceptor, ballot, isResumed }: CountedPromise): boolean {
+    const cause = this.#promised.get(acceptor)?.get(ballotKey(ballot));
+    if (cause === 'prepare' || (cause === 'vote' && isResumed)) return true;
     if (acceptor.mayHaveLostReports || this.reportTimes.hasExited(acceptor.node)) return true;
     const { recoveredState } = acceptor;
     if (recoveredState === null || !recoveredState.isAfterLostReports || recoveredState.promised === null) return false;
@@ -147,7 +162,7 @@ export class PromiseCrossCheck {
 
   #mayBeForgotten({ acceptor, ballot }: CountedPromise): boolean {
     const promised = this.#promised.get(acceptor);
-    return promised?.size === promisesPerAcceptorMax && ballotKey(ballot) < minOf(promised);
+    return promised?.size === promisesPerAcceptorMax && ballotKey(ballot) < minOf(promised.keys());
   }
 
   #doubt({ leader, acceptor }: CountedPromise): void {

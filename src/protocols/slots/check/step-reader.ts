@@ -478,6 +478,7 @@ function readVotes(
   { ballot, first, digests }: Extract<ProtocolEvent, { readonly digests: readonly number[] }>,
   isStart: boolean,
 ): void {
+  logProperties.promiseCrossCheck.recordVote(acceptor, ballot);
   for (let index = 0; index < digests.length; index++) {
     const slot = slotPlus(first, index);
     if (isStart) logProperties.recordVote(acceptor, ballot, slot, digests[index] ?? 0, null, record);

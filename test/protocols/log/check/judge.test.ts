@@ -535,6 +535,54 @@ describe('broken logs are caught', () => {
   });
 });
 
+describe('an acceptor that has voted in a ballot promises it without another write', () => {
+  const counts = (ballot: string): Effect => ({
+    type: 'adopted',
+    ballot: b(ballot),
+    from: slot(1),
+    promises: [r0, r2],
+  });
+  const violationsIn = (script: LogScript) => verdictOf(script.told('decisions')).violations.map(({ text }) => text);
+  const invented = [expect.stringContaining('a promise that r2 never gave')];
+
+  test.each(both)('so a leader that resumes its ballot may count it: %s', (level) => {
+    const script = LogScript.served();
+    script.invokes(2, 'put a 2');
+    script.acceptsLog(r2, script.proposesLog('1.0', 1, [x]));
+    const asked = script.acts(r0, send([r2], { type: 'slot-prepare', ballot: b('1.0'), from: slot(2) }));
+    script.hears(r0, script.promisesLog(r2, asked, '1.0', [], 2, []), counts('1.0'));
+    expect(verdictOf(script.told(level))).toMatchObject({ state: 'holds', violations: [] });
+  });
+
+  test("also if the vote is reported in one record with the acceptor's start", () => {
+    const script = LogScript.served();
+    script.invokes(2, 'put a 2');
+    script.acceptsLog(r2, script.proposesLog('1.0', 1, [x]));
+    script.acts(r0, counts('1.0'));
+    const records = script.told('decisions');
+    const facts = records.flatMap((record) => (record.kind === 'facts' && record.node === r2 ? record.facts : []));
+    const batched = records.map((record) => {
+      if (record.kind !== 'facts' || record.node !== r2) return record;
+      return { ...record, facts: record.sequence === 0 ? facts : [] };
+    });
+    expect(verdictOf(batched)).toMatchObject({ state: 'holds', violations: [] });
+  });
+
+  test('but not if the acceptor has neither voted nor promised', () => {
+    const script = LogScript.served();
+    script.acts(r0, counts('1.0'));
+    expect(violationsIn(script)).toEqual(invented);
+  });
+
+  test('a later vote does not make up for a promise with which the ballot was won', () => {
+    const script = LogScript.served();
+    script.invokes(2, 'put a 2');
+    script.acts(r0, persist({ type: 'log-promised', ballot: b('2.0') }), counts('2.0'));
+    script.acceptsLog(r2, script.proposesLog('2.0', 1, [x]));
+    expect(violationsIn(script)).toEqual(invented);
+  });
+});
+
 describe('a client of version 0.1.0 may end its session twice', () => {
   const [end, endAgain] = [command(2, 'end-session'), command(3, 'end-session')];
   const ended = (): LogScript => {
