@@ -20,8 +20,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 }
 
 /** Expected reasons for an unknown verdict, when all records of a vote or submission were lost with killed nodes. */
-const isLost =
-  /the recording does not show|may have voted in steps that are missing|This may be a false alarm, since some steps/;
+const isLost = /the recording does not show|may be missing votes from|may be a false alarm/;
 
 test('random schedules have no violation at both levels, when reordered, or when kills lose the last records', {
   tags: 'slow',

@@ -45,7 +45,7 @@ function ended(records: readonly TraceRecord[]): readonly TraceRecord[] {
 }
 
 /** Expected reasons for an unknown verdict, when killed nodes lost all records of a vote, an answer or a call. */
-const isLost = /cannot be checked|the recording does not show|may be missing votes from|because some steps of/;
+const isLost = /cannot be checked|the recording does not show|may be missing votes from|may be a false alarm/;
 
 describe.each(['replicas', 'bank', 'join', 'reconfigure', 'message-loss'])('random schedules of %s', (name) => {
   test('have no violation at both levels, when reordered, or when kills lose the last records', async () => {
