@@ -1,4 +1,9 @@
-/** The notation of the commands `verdict` and `obstacle`: a kind, then fields as NAME=VALUE. */
+/**
+ * The notation of the commands `verdict` and `obstacle`: a kind, then fields as NAME=VALUE.
+ *
+ * Frozen: users' scenario files contain this text, and are compared with it exactly. So it is never reworded, and it
+ * keeps its own copy of any wording that the screen has too, since the screen's may change.
+ */
 import type { Barrier, Obstacle, Reach, UnavailableNode } from '../../../checker/verdict/obstacle.js';
 import { subject, type Verdict, type Violation } from '../../../checker/verdict/verdict.js';
 import { type NodeLabel, operationTerm } from './terms.js';

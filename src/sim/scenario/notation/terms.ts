@@ -1,4 +1,9 @@
-/** The terms of the notation that all protocols share, and what each protocol adds to them. */
+/**
+ * The terms of the notation that all protocols share, and what each protocol adds to them.
+ *
+ * Frozen: users' scenario files contain this text, and are compared with it exactly. So it is never reworded, and it
+ * keeps its own copy of any wording that the screen has too, since the screen's may change.
+ */
 import type { BallotFormatter, Decree, NodeId, Proposal } from '../../../paxos/ballot.js';
 import type { Effect, PersistRecord, Timer } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';

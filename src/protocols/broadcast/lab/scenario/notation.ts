@@ -1,4 +1,9 @@
-/** The notation of an atomic broadcast, where it differs from that of a replicated log. */
+/**
+ * The notation of an atomic broadcast, where it differs from that of a replicated log.
+ *
+ * Frozen: users' scenario files contain this text, and are compared with it exactly. So it is never reworded, and it
+ * keeps its own copy of any wording that the screen has too, since the screen's may change.
+ */
 import type { BallotFormatter, NodeId } from '../../../../paxos/ballot.js';
 import { messageTerm, isBroadcastMessage } from '../../../../schema/wire/messages.js';
 import { nthDiskId } from '../../../../sim/scenario/disk-names.js';

@@ -1,4 +1,9 @@
-/** The notation of single-decree Paxos and its election. */
+/**
+ * The notation of single-decree Paxos and its election.
+ *
+ * Frozen: users' scenario files contain this text, and are compared with it exactly. So it is never reworded, and it
+ * keeps its own copy of any wording that the screen has too, since the screen's may change.
+ */
 import type { BallotFormatter } from '../../../../paxos/ballot.js';
 import type { Timer } from '../../../../paxos/effect.js';
 import type { Message } from '../../../../paxos/message.js';

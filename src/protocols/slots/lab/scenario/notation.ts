@@ -1,4 +1,9 @@
-/** The notation of a replicated log. An atomic broadcast uses it, too, where it has none of its own. */
+/**
+ * The notation of a replicated log. An atomic broadcast uses it, too, where it has none of its own.
+ *
+ * Frozen: users' scenario files contain this text, and are compared with it exactly. So it is never reworded, and it
+ * keeps its own copy of any wording that the screen has too, since the screen's may change.
+ */
 import type { BallotFormatter, Slot } from '../../../../paxos/ballot.js';
 import {
   type Effect,
