@@ -1,4 +1,7 @@
-/** What a sweep of a user's protocol counts, and its summary. The counts are the `sightings` of the sweep's report. */
+/**
+ * Counts the runs that a search over seeds made of a user's protocol, and words the summary. The search's report stores
+ * these counts in its field `sightings`.
+ */
 import { formatList, formatQuantity, formatThousands, shellQuoted } from '../../../views/words/words.js';
 import { ownCommand } from '../../../system/own-command.js';
 import type { DeathTest } from '../lab/deaths.js';
@@ -8,7 +11,7 @@ import { noModelText } from '../view/own-protocol-words.js';
 
 type Counted = { readonly sightings: Partial<RunCounts> };
 
-/** Each follows "a run with". */
+/** The name of each kind of run, worded to complete a phrase such as "a run with random faults". */
 export const runKindNames = {
   swarm: 'random faults',
   strokes: 'random steps',
