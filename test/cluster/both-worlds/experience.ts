@@ -41,6 +41,7 @@ export function experienceOf(all: readonly TraceRecord[], node: NodeId, sends: r
     held: struck('held'),
     delayed: struck('delayed'),
     syncs: own.filter(({ kind }) => kind === 'sync').length,
+    writesPerSync: own.flatMap((each) => (each.kind === 'sync' ? each.records : [])).join(' '),
     life: events.flatMap(({ type }) => (['ready', 'paused', 'resumed', 'exited'].includes(type) ? type : [])).join(' '),
     disks: new Set(events.flatMap((event) => (event.type === 'ready' ? event.disk : []))).size,
     /** Whether the latest process has found data on its disk. */

@@ -87,6 +87,29 @@ describe.each(states)('a node $name', (state) => {
   ]);
 });
 
+// How the later writes share their syncs depends on this computer's disk.
+describe('a busy node without any fault', () => {
+  const queuedWrites = `send stall; send saving-work; go on; ${last}`;
+  compare([
+    ['handles its queue in order', `send work; send a; send saving-work; ${last}`, { got: 'work a saving-work z' }],
+    [
+      'syncs its first write before it takes the next',
+      queuedWrites,
+      { gotCount: 12, writesPerSync: expect.stringMatching(/^1 /) },
+    ],
+    [
+      'does so behind steps that write nothing',
+      `send work; ${queuedWrites}`,
+      { gotCount: 42, writesPerSync: expect.stringMatching(/^1 /) },
+    ],
+    [
+      'does so after a slow disk has recovered',
+      `slow-disk $ 60s; send save; slow-disk $ 0; await save; ${queuedWrites}`,
+      { gotCount: 13, writesPerSync: expect.stringMatching(/^1 1 /) },
+    ],
+  ]);
+});
+
 const restartRows: readonly Row[] = [
   [
     'a pause, a kill and a wipe each wait for the start',
