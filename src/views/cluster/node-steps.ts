@@ -51,6 +51,7 @@ export const createNodeView = (node: NodeId, label: string, roles: readonly Role
   acceptedProposal: null,
   decidedProposal: null,
   submittedValue: null,
+  plannedValue: null,
   isPresetValueWithheld: false,
   sentMessages: 0,
   receivedMessages: 0,

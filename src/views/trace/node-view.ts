@@ -59,6 +59,8 @@ export type NodeView = {
   readonly decidedProposal: Proposal | null;
   /** The value that a client has last submitted in the current decree. */
   readonly submittedValue: string | null;
+  /** The value that a client is due to submit in the current decree. Null until the client has heard of that decree. */
+  readonly plannedValue: string | null;
   /** Whether a client was told to leave the value of its preset out of the current decree. */
   readonly isPresetValueWithheld: boolean;
   /**

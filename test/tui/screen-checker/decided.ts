@@ -46,7 +46,7 @@ function decisionsIn(sorted: readonly TraceRecord[]): ReadonlyMap<NodeId, string
   return decisions;
 }
 
-function cardAt(pane: readonly string[], place: CardPlace | undefined): readonly string[] {
+export function cardAt(pane: readonly string[], place: CardPlace | undefined): readonly string[] {
   if (place === undefined) return [];
   const { x, y, width, height } = place;
   const top = pane.findIndex((row) => row.startsWith('╭')) + 1 + y;

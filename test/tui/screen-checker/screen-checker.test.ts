@@ -8,6 +8,7 @@ import { isFuzzing, testSeeds } from '../../seeds.js';
 import { figureKinds, figuresOf, textOfNode } from './figures.js';
 import { nodeRowFigures } from './node-rows.js';
 import type { Figure, Frame } from './reading.js';
+import { shownDecreeFigures } from './shown-decree.js';
 import { visit } from './user.js';
 
 const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
@@ -16,7 +17,7 @@ const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
 async function check(seed: number, provenKinds: Set<string>): Promise<void> {
   await visit(seed, (frame, deeds) => {
     const figures = figuresOf(frame);
-    const wrong = [...figures, ...nodeRowFigures(frame)].filter(isWrong);
+    const wrong = [...figures, ...nodeRowFigures(frame), ...shownDecreeFigures(frame)].filter(isWrong);
     expect(wrong, [deeds.join(', '), ...frame.rows, ''].join('\n')).toEqual([]);
     for (const figure of figures) {
       const { kind, source } = figure;

@@ -1,4 +1,6 @@
 /** The cells of the node table for single decrees. */
+import type { NodeId } from '../../../paxos/ballot.js';
+import type { Preset } from '../../../schema/preset.js';
 import {
   type NodeCell,
   type NodeTableContent,
@@ -35,16 +37,14 @@ function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): 
 }
 
 /** The value that a client wants in the current decree: what it has submitted, or else what it is going to submit. */
-export function requestedValueOf(
-  { node, submittedValue, isPresetValueWithheld }: NodeView,
-  { cluster }: ShownRun,
-): string | null {
-  if (submittedValue !== null || isPresetValueWithheld) return submittedValue;
-  return cluster.preset?.clients.find((client) => client.node === node)?.value ?? null;
-}
+export const requestedValueOf = ({ submittedValue, plannedValue }: NodeView): string | null =>
+  submittedValue ?? plannedValue;
 
-function requestText(node: NodeView, facts: ShownRun): string {
-  const value = requestedValueOf(node, facts);
+export const presetValueOf = ({ clients }: Preset, client: NodeId): string | null =>
+  clients.find(({ node }) => node === client)?.value ?? null;
+
+function requestText(node: NodeView): string {
+  const value = requestedValueOf(node);
   return value === null ? '' : `wants "${value}" to be chosen`;
 }
 
@@ -56,6 +56,6 @@ function decreeCellText(node: NodeView, facts: ShownRun): string {
   if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
   const { acceptedProposal } = node;
   if (acceptedProposal !== null) return `${ballotText(acceptedProposal.ballot, facts)}=${acceptedProposal.value}`;
-  const value = requestedValueOf(node, facts);
+  const value = requestedValueOf(node);
   return value === null ? ballotText(node.ballot ?? node.promisedBallot, facts) : `asks ${value}`;
 }
