@@ -68,3 +68,8 @@ test('other texts stay as they are', () => {
   for (const result of ['ok', 'not done: node 2 is a member already']) expect(plainResult(result)).toBe(result);
   expect(plainIgnoredReason('the operation is empty')).toBe('the operation is empty');
 });
+
+test('an answer of one character is shown in the singular, though its stored text is not', () => {
+  expect(plainResult('ok, 1 characters')).toBe('ok, 1 character');
+  expect(plainResult('ok, 2 characters')).toBe('ok, 2 characters');
+});

@@ -65,7 +65,8 @@ export function paintLogLine(
   const shown = pattern === null ? line : withMatchInSight(line, pattern, room);
   const sentence = printable(shown.text);
   const text = lead + sentence;
-  const pieces = wrap ? paragraphRows(text, { columns, rowsMax }) : [truncate(text, columns)];
+  const wholeEnd = line.note !== undefined && text.endsWith(line.note) ? line.note.trimStart() : '';
+  const pieces = wrap ? paragraphRows(text, { columns, rowsMax, wholeEnd }) : [truncate(text, columns)];
   if (isMarked)
     return pieces.map((piece, row) => inverse(alignLeft((row === 0 ? time + label : margin) + piece, width)));
 

@@ -39,8 +39,11 @@ export function Paragraph({ text, columns, rowsMax, ...look }: Look & ParagraphS
 type ParagraphSize = { readonly columns: number; readonly rowsMax?: number | undefined };
 
 /** Wraps text into at most `rowsMax` rows. An ellipsis marks a cut. */
-export function paragraphRows(text: string, { columns, rowsMax = Infinity }: ParagraphSize): readonly string[] {
-  const rows = wrapText(text, columns);
+export function paragraphRows(
+  text: string,
+  { columns, rowsMax = Infinity, wholeEnd }: ParagraphSize & { readonly wholeEnd?: string },
+): readonly string[] {
+  const rows = wrapText(text, columns, wholeEnd);
   if (rows.length <= rowsMax) return rows;
   const whole = printable(text);
   const kept = rows.slice(0, rowsMax - 1);

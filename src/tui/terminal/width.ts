@@ -95,12 +95,15 @@ export const padStyled = (text: string, width: number): string => text + ' '.rep
 /**
  * Splits text into pieces of at most `width` columns, at spaces if possible. The text is made safe to print. There is
  * always at least one piece.
+ *
+ * @param wholeEnd The end of the text, if that must stay in one piece.
  */
-export function wrapText(text: string, width: number): readonly string[] {
+export function wrapText(text: string, width: number, wholeEnd = ''): readonly string[] {
   const pieces: string[] = [];
   let rest = printable(text);
   while (widthOf(rest) > width && width > 0) {
-    const head = prefixOf(rest, width) || firstCharacterOf(rest);
+    const divisible = rest.length > wholeEnd.length ? rest.slice(0, rest.length - wholeEnd.length) : rest;
+    const head = prefixOf(divisible, width) || firstCharacterOf(rest);
     const space = head.lastIndexOf(' ');
     const end = space > head.length / 2 ? space + 1 : head.length;
     pieces.push(rest.slice(0, end).trimEnd());

@@ -14,7 +14,7 @@ import {
   type OperationResult,
   results,
 } from '../../paxos/recorded/results.js';
-import { formatList } from './words.js';
+import { formatList, formatQuantity } from './words.js';
 
 type Sentences<Value extends { readonly kind: string }> = {
   readonly [Kind in Value['kind']]?: (value: Extract<Value, { readonly kind: Kind }>) => string;
@@ -91,6 +91,7 @@ const unchangedMembersReason = (problem: string): string =>
 export function plainResult(recorded: string): string {
   const result = results.read(recorded);
   if (result?.kind === 'members-unchanged') return `not done: ${unchangedMembersReason(result.problem)}`;
+  if (result?.kind === 'value-appended') return `ok, ${formatQuantity(result.length, 'character')}`;
   const refusal = sentenceOf(refusalSentences, result);
   return refusal === null ? (sentenceOf(usageSentences, result) ?? recorded) : `no: ${refusal}`;
 }

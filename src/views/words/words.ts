@@ -7,8 +7,9 @@ import { type QuorumSizes, quorumsIntersect } from '../../paxos/quorum.js';
 export const formatProposal = (proposal: Proposal, ballotText: BallotFormatter): string =>
   `${ballotText(proposal.ballot)} = ${proposal.value}`;
 
-/** Quotes a value that looks like an ordinary lower-case word, such as "right". Leaves 55, x and Alien unquoted. */
-export const valueWords = (value: string): string => (/^[a-z]{2,}$/.test(value) ? `"${value}"` : value);
+/** Quotes a value that reads like words of the sentence, such as "right" or "two words". Leaves 55, x and Alien. */
+export const valueWords = (value: string): string =>
+  /^\p{Ll}{2,}$|\s/u.test(value) ? quotedUnlessNumber(value) : value;
 
 /** Quotes a value unless it is a number, so that the value is not mistaken for a word of the sentence around it. */
 export const quotedUnlessNumber = (value: string): string =>
