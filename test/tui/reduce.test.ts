@@ -235,7 +235,7 @@ describe('the command line', () => {
     expect(typed('loss l7 0.5')).toEqual([{ type: 'loss', node: 7, lossRatio: 0.5 }]);
     expect(typed('pace full')).toEqual([{ type: 'pace', pace: 'full' }]);
     expect(typed('propose 99 p1')).toEqual([
-      { type: 'propose', value: '99', proposer: 1, client: null, requestId: 'typed' },
+      { type: 'propose', value: '99', proposer: 1, client: 11, requestId: 'typed' },
     ]);
     expect(typed('next decree')).toEqual([{ type: 'next-decree' }]);
     expect(typed('wipe a4')).toEqual([{ type: 'restart', node: 4, wipe: true }]);

@@ -133,7 +133,7 @@ describe('the header', () => {
   test('says why nothing is decided', async () => {
     const feed = await feedAt('minority', 40_000);
     const header = headerRows(stateAt(120, 24), factsOf(feed), 3).join('\n');
-    expect(header).toMatch(/BLOCKED 55 {2}no quorum: /);
+    expect(header).toMatch(/BLOCKED 55 or 56 {2}no quorum: /);
   });
 
   test('in one row still says the verdict, the preset and the decision', async () => {

@@ -14,18 +14,15 @@ export type Network = {
 
 const requestTypes: readonly RuleMessageType[] = ['request', 'client-request', 'submit', 'json:request'];
 
-/**
- * Returns the running client whose request gets to the most nodes, and of those one that can hear the answer. Among
- * equals, the first. Undefined if no client runs.
- */
-function bestPlacedClient(network: Network, proposer: NodeId | null): NodeId | undefined {
-  let best: { readonly client: NodeId; readonly score: number } | undefined;
-  for (const client of network.configuration.clients.filter(network.isRunning)) {
+/** Returns the running clients whose requests get to the most nodes, and of those the ones that can hear the answer. */
+export function bestPlacedClients(network: Network, proposer: NodeId | null): readonly NodeId[] {
+  const running = network.configuration.clients.filter(network.isRunning);
+  const scores = running.map((client) => {
     const reached = [...nodesReachedBy(network, client, proposer)];
-    const score = 2 * reached.length + Number(reached.some((node) => canReach(network.faults, node, client)));
-    if (best === undefined || score > best.score) best = { client, score };
-  }
-  return best?.client;
+    return 2 * reached.length + Number(reached.some((node) => canReach(network.faults, node, client)));
+  });
+  const best = scores.reduce((highest, score) => Math.max(highest, score), 0);
+  return running.filter((_, index) => scores[index] === best);
 }
 
 /** Returns the client that is to send a value. Undefined if it does not run. */
@@ -33,7 +30,7 @@ export function senderOf(
   network: Network,
   { client = null, proposer }: { readonly client?: NodeId | null; readonly proposer: NodeId | null },
 ): NodeId | undefined {
-  return client === null ? bestPlacedClient(network, proposer) : [client].find(network.isRunning);
+  return client === null ? bestPlacedClients(network, proposer)[0] : [client].find(network.isRunning);
 }
 
 /**

@@ -259,6 +259,9 @@ function commandHint(text: string, state: State, facts: RunFacts): string {
   if (text.trim() === '?') return 'Press Enter to list all commands.';
   const preset = state.home.entries.find(({ target, name }) => target.type === 'preset' && name === text.trim());
   if (preset !== undefined) return `${preset.name}: ${preset.title}`;
+  const [, proposal] = /^\s*propose\s(.*)$/s.exec(text) ?? [];
+  const warning = proposal === undefined ? null : protocolScreenOf(facts).replacementHint?.(proposal, state, facts);
+  if (warning != null) return warning;
   const form = commandUsageFor(text);
   const note = faultUsageNote(form);
   if (note !== '') return `${form}: ${note}`;

@@ -37,6 +37,8 @@ export type ProtocolScreen = {
   inputHint(text: string, state: State, facts: RunFacts): string;
   parseProposalInput(text: string, state: State, facts: RunFacts): ParsedCommand;
   parseProposeCommand(text: string, state: State, facts: RunFacts): ParsedCommand;
+  /** Warns that the text after `propose` would take the place of a client's value; null if it would not. */
+  replacementHint?(text: string, state: State, facts: RunFacts): string | null;
   /** Parses the text after `next decree`. */
   parseNextDecreeProposal?(text: string, facts: RunFacts): ParsedCommand;
   /** Texts that this cluster takes at that prompt, for the mouse. Each may be submitted any number of times. */

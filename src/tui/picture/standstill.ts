@@ -8,6 +8,8 @@ import { protocolLayouts } from '../../protocols/layouts.js';
 import type { DecidingRun, DecisionState } from '../../views/cluster/outcome.js';
 import { type ClusterView, hasLostVote, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { withoutDiskIds } from '../../views/words/log-words.js';
+import { formatCount } from '../../views/words/words.js';
+import { widthOf } from '../terminal/width.js';
 import { waitingRequests } from './waiting.js';
 
 /** Returns the badge that takes the place of `state`, or null if `state` stays. */
@@ -17,7 +19,7 @@ export function standstillState(obstacle: Obstacle, state: DecisionState, run: D
   const isDecree = protocolLayouts[cluster.protocol].unit === 'decree';
   if (state.kind === 'wrong' || (isDecree && state.kind === 'decided') || isOrdinary(cause, cluster)) return null;
   const waiting = waitingRequests(cluster);
-  const text = isDecree ? waitingValue(cluster) : (waiting?.text ?? null);
+  const text = isDecree ? waitingValuesText(cluster, state) : (waiting?.text ?? null);
   if (text !== null && needsRepair(cause, waiting?.isNamed === true ? waiting.request : null, run))
     return { kind: 'blocked', word: 'BLOCKED', values: [text] };
   const lacksQuorum = quorumLossText(cause) !== null || cause.kind === 'all-lost';
@@ -70,8 +72,24 @@ function isOrdinary(obstacle: Obstacle, { nodes }: ClusterView): boolean {
 const hasDroppedOut = (node: NodeView): boolean =>
   !node.roles.includes('client') && (node.processState === 'paused' || (!isAlive(node) && node.exitReason !== null));
 
-/** The value that a running client wants decided. A typed one comes first. */
-function waitingValue({ nodes, typedValue }: ClusterView): string | null {
-  const clients = [...nodes.values()].filter((node) => node.processState === 'up' && node.submittedValue !== null);
-  return (clients.find(({ node }) => node === typedValue?.client) ?? clients[0])?.submittedValue ?? null;
+/** The badge cuts a longer text at 80 columns. */
+const namedRivalsWidthMax = 20;
+
+/**
+ * The values that can still win: the chosen one, or else those that running clients ask for and running proposers were
+ * given. Two short rivals are named, and others are counted. Null if no running client waits.
+ */
+function waitingValuesText({ nodes, activity, decree }: ClusterView, state: DecisionState): string | null {
+  const running = [...nodes.values()].filter(({ processState }) => processState === 'up');
+  const asked = running.flatMap(({ submittedValue }) => submittedValue ?? []);
+  if (asked.length === 0) return null;
+  if (state.kind === 'chosen') return state.values[0] ?? null;
+  const given = running.flatMap(({ node }) => {
+    const proposing = activity?.progressOf(node).proposing;
+    return proposing?.decree === decree ? (proposing.own ?? []) : [];
+  });
+  const values = [...new Set([...given, ...asked])];
+  const named = values.join(' or ');
+  const isNamed = values.length === 1 || (values.length === 2 && widthOf(named) <= namedRivalsWidthMax);
+  return isNamed ? named : formatCount(values.length, 'value');
 }

@@ -13,6 +13,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-faults.js';
 import type { SessionRequest } from '../../schema/session.js';
 import type { TraceRecord } from '../../schema/trace.js';
+import { isWorkRequest, type WorkRequest } from '../../schema/work-request.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { nodeOf, nodesOf, type RunFacts } from './facts.js';
 import { networkFaultSettings } from './faults-in-force.js';
@@ -80,6 +81,12 @@ export const expectedPace = (state: State, facts: RunFacts): PaceName =>
 export const expectedDecree = (state: State, facts: RunFacts): number =>
   facts.cluster.decree + requestsAbout(state, facts, null).filter(({ type }) => type === 'next-decree').length;
 
+/** The proposals and new decrees that the picture does not show yet, the oldest first. */
+export const pendingWork = (state: State, facts: RunFacts): readonly WorkRequest[] =>
+  stillPending(state, facts)
+    .map(({ request }) => request)
+    .filter(isWorkRequest);
+
 export function isPauseExpected(state: State, facts: RunFacts): boolean {
   const newest = stillPending(state, facts).findLast(({ topic }) => topic === 'pause');
   return newest === undefined ? facts.cluster.isPaused : newest.request.type === 'pause-cluster';
@@ -141,6 +148,7 @@ function topicOf(request: SessionRequest, facts: RunFacts): PendingRequest['topi
   if (isProcessRequest(request)) return 'process';
   if (isNodeFault(request) || isNetworkChange(request)) return 'faults';
   if (request.type === 'load' || request.type === 'next-decree') return request.type;
+  if (request.type === 'propose') return request.client === null ? null : 'propose';
   // A simulation's clock obeys at once, and its pace is not in the trace.
   if (facts.kind !== 'live') return null;
   if (request.type === 'pace') return 'pace';
@@ -149,6 +157,7 @@ function topicOf(request: SessionRequest, facts: RunFacts): PendingRequest['topi
 
 function subjectsOf(request: SessionRequest, state: State, facts: RunFacts): readonly (NodeId | null)[] {
   if (isProcessRequest(request) || isNodeFault(request)) return [request.node];
+  if (request.type === 'propose') return [request.client];
   if (request.type !== 'load') return [null];
   if (request.client !== null) return [request.client];
   return expectedNodes(state, facts)
@@ -193,7 +202,7 @@ function isRecordOf({ request, node }: PendingRequest, record: TraceRecord): boo
       if (record.change === 'stepped') return false;
       return request.type === (record.change === 'paused' ? 'pause-cluster' : 'resume-cluster');
     case 'step':
-      return request.type === 'load' && record.node === node && record.input.type === 'load';
+      return record.node === node && record.input.type === request.type;
     case 'counts':
       return request.type === 'load' && record.node === node && isEqual(record.workload, request.workload);
     default:

@@ -116,7 +116,7 @@ describe('with a partition that leaves two acceptors together, away from the pro
   });
 
   test.each([40, 50, 59])('a header of one row has the state at %i columns', (columns) => {
-    expect(headerRows(stateAt(columns, 10), factsOf(feed), 1)[0]).toMatch(/^ +SAFE +· +BLOCKED 55 /);
+    expect(headerRows(stateAt(columns, 10), factsOf(feed), 1)[0]).toMatch(/^ +SAFE +· +BLOCKED 4 values /);
   });
 });
 

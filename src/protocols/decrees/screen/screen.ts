@@ -31,6 +31,7 @@ import {
   isDecreeSettled,
   lateProposalHint,
   lateProposalPrompt,
+  replacementHint,
 } from './proposal.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
 import { decreeCells, clientRequestCell } from '../view/cells.js';
@@ -77,6 +78,7 @@ export const decreesScreen: ProtocolScreen = {
   inputHint: proposalHint,
   parseProposalInput,
   parseProposeCommand: parseCurrentDecreeProposal,
+  replacementHint,
   parseNextDecreeProposal,
   lateProposal: { isPossible: isDecreeSettled, prompt: lateProposalPrompt, hint: lateProposalHint },
   unavailableReasons: { ...plainScreen.unavailableReasons, whyNoNextDecree: null, whyNoCertificate: null },

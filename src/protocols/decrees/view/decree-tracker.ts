@@ -157,12 +157,12 @@ export class PendingSubmissions {
     }
     for (const effect of effects) {
       if (effect.type !== 'submit') continue;
-      const values = new Set([...this.pendingValues(node, effect.decree), effect.value]);
-      this.open.set(node, { decree: effect.decree, values: [...values].slice(-submittedValuesMax) });
+      const earlier = this.pendingValues(node, effect.decree).filter((value) => value !== effect.value);
+      this.open.set(node, { decree: effect.decree, values: [...earlier, effect.value].slice(-submittedValuesMax) });
     }
   }
 
-  /** Returns the values that `node` has submitted for this decree: its own, and those that the user has typed. */
+  /** Returns the values that `node` has submitted for this decree, the newest last: its own, and typed ones. */
   pendingValues(node: NodeId, decree: Decree): readonly string[] {
     const submission = this.open.get(node);
     return submission?.decree === decree ? submission.values : [];
