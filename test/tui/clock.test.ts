@@ -32,12 +32,19 @@ beforeAll(async () => {
 
 /** Returns the facts that the store computes for this state. */
 function seen(state: State, change: Partial<RunFacts> = {}): RunFacts {
-  const { cluster, verdict, viewedEvent, decisionReasons } = new PastView(feed).shownState(
+  const { cluster, verdict, viewedEvent, decisionReasons, chosenProposal } = new PastView(feed).shownState(
     state,
     change.clockState === 'stopped',
   );
   return {
-    ...factsOf(feed, { cluster, verdict, viewedEvent, decisionReasons, elapsedMs: cluster.lastRecordAtMs }),
+    ...factsOf(feed, {
+      cluster,
+      verdict,
+      viewedEvent,
+      decisionReasons,
+      chosenProposal,
+      elapsedMs: cluster.lastRecordAtMs,
+    }),
     ...change,
   };
 }
@@ -271,8 +278,8 @@ describe('the page that explains a decision (y)', () => {
     const past = new PastView(broken);
     const state: State = { ...stateAt(columns, 48), overlay: { type: 'violation', index: 0 } };
     const facts = (now: State): RunFacts => {
-      const { cluster, verdict, viewedEvent, decisionReasons } = past.shownState(now, false);
-      return factsOf(broken, { cluster, verdict, viewedEvent, decisionReasons });
+      const { cluster, verdict, viewedEvent, decisionReasons, chosenProposal } = past.shownState(now, false);
+      return factsOf(broken, { cluster, verdict, viewedEvent, decisionReasons, chosenProposal });
     };
     expect(facts(state).verdict.violations[0]?.property).toBe('learned-means-chosen');
     const opened = press(state, facts(state), 'y').state;

@@ -180,7 +180,7 @@ describe('the input line', () => {
     expect(noticeIn(facts)).toMatchObject({
       doneText: `Proposed "99", but "${winner}" is already chosen. To have your value decided, press p.`,
     });
-    const undecided = { ...facts, cluster: { ...facts.cluster, chosenProposal: null } };
+    const undecided = { ...facts, chosenProposal: null, cluster: { ...facts.cluster, chosenProposal: null } };
     expect(noticeIn(undecided)).toMatchObject({ doneText: 'Proposed "99".' });
   });
 

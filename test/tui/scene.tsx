@@ -32,6 +32,7 @@ import { RunScreen } from '../../src/tui/root.js';
 import { PastView } from '../../src/tui/panes/past-view.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { actionForKey } from '../../src/tui/keys/keymap.js';
+import { chosenProposalIn } from '../../src/views/cluster/outcome.js';
 import { isLong } from '../seeds.js';
 import { createWorldSession } from './world-session.js';
 
@@ -82,6 +83,7 @@ type Act = {
   readonly request: Parameters<ReturnType<typeof createWorldSession>['request']>[0];
 };
 
+/** The facts at the feed's newest event. To show a past moment, change `chosenProposal` together with `cluster`. */
 export function factsOf(feed: RecordFeed, change: Partial<RunFacts> = {}): RunFacts {
   return {
     cluster: feed.cluster,
@@ -101,7 +103,7 @@ export function factsOf(feed: RecordFeed, change: Partial<RunFacts> = {}): RunFa
     clockSpeed: 1,
     clockState: null,
     decisionReasons: null,
-    chosenProposal: null,
+    chosenProposal: chosenProposalIn(feed.turns.turningPoints, feed.cluster),
     selectedRow: null,
     selectedSlot: null,
     expandedLine: null,

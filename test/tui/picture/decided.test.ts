@@ -15,7 +15,8 @@ test.each([
   const rules = [{ ...noFault, to: nodeId(id), types: ['accepted'] as const, lossRatio: 1 }];
   const records = await recordsOf('run3', { untilMs: 90_000, requests: [[0, { type: 'faults', rules, groups: [] }]] });
   const facts = factsOf(feedOf(records));
-  expect(facts.cluster.nodes.get(nodeId(id))?.decidedProposal).not.toBeNull();
+  const chosen = facts.chosenProposal ?? expect.fail('no value is chosen');
+  expect(facts.cluster.nodes.get(nodeId(id))?.decidedProposal).toEqual(chosen);
   const text = textOf(paintedOf(facts, 160, 40));
   expect(text).not.toMatch(/needs|to go/);
   expect(text).toContain(` ${standing} `);
