@@ -166,7 +166,8 @@ export class KafkaChecker implements WorkloadChecker {
         continue;
       }
       for (const [place, [, value]] of (messages ?? []).entries()) {
-        const [after = -1n, offset = -1n] = [offsets[place], offsets[place + 1]];
+        const after = offsets[place] ?? -1n;
+        const offset = offsets[place + 1] ?? -1n;
         const seen = { offset, message: canonicalJson(value), operation: poll };
         if (!log.sent.see(seen.message, poll)) this.#reportInvented(key, seen);
         this.#recordMessage(key, seen);

@@ -62,8 +62,11 @@ export async function runHuntCommand(
       ...{ bin: own.bin, programArguments: own.programArguments, concurrency: { count: clientCount, isEach: false } },
       ...{ workload: schedule?.workload ?? own.workload, nodeCount: schedule?.nodeCount ?? own.nodeCount },
       ...{ rate: 0, latency: 0, latencyDist: 'constant', loss: 0, nemesis: [], nemesisInterval: 0, topology: 'total' },
+      consistencyModels: own.consistencyModels,
       // Uses only two keys, so that requests often hit the same key and the final read can cover every key.
-      ...{ consistencyModels: own.consistencyModels, keyCount: 2, maxTxnLength: 4, maxWritesPerKey: 1_000 },
+      keyCount: 2,
+      maxTxnLength: 4,
+      maxWritesPerKey: 1_000,
     },
     options,
   );

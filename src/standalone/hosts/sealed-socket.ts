@@ -107,8 +107,9 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
   const peers: Peer[] = hosts.map(({ port }) => newPeer(null, port));
   const places = new Map<string, number>();
   // `turn` picks the entry of `peers` that a new sender overwrites once `peers` is full (round-robin).
-  // `received` is the number of datagrams received so far.
-  let [turn, received] = [0, 0];
+  let turn = 0;
+  /** The number of datagrams received so far. */
+  let received = 0;
   let wholeBytesMax = payloadBytesOf(datagramBytesMax);
   const socket = await bindHostPort(
     ownIndex === null ? { host: '0.0.0.0', port: options.ownPort } : (hosts[ownIndex] as HostPort),

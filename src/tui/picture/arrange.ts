@@ -115,8 +115,10 @@ type Stages = readonly [number, number, number, number];
 
 const absent: Stages = [0, 0, 0, 0];
 
-/** Wires grow for a user's message types up to this width, and cards yield to them down to that one. */
-const [verbWireMax, yieldingCardMin] = [24, 20];
+/** A wire grows up to this width to show a user's message types. */
+const verbWireMax = 24;
+/** A card shrinks down to this width to make room for such a wire. */
+const yieldingCardMin = 20;
 
 /** Up to this width of its text, a card with a `wantedWidth` comes before the comfort of the wires. */
 const firstFieldsWidth = 36;

@@ -160,7 +160,8 @@ function prefixFinding(short: ValueFile, long: ValueFile): CourseFinding {
 }
 
 function differingLineFinding(one: ValueFile, other: ValueFile, index: number): CourseFinding {
-  const [mine = '', theirs = ''] = [one.values[index], other.values[index]];
+  const mine = one.values[index] ?? '';
+  const theirs = other.values[index] ?? '';
   const line = index + 1;
   const both = `${one.name} has ${quoteBytes(mine)}, ${other.name} has ${quoteBytes(theirs)}`;
   const text = `line ${line}: ${both}; ${describeDifference(one, other, index)}`;
@@ -384,7 +385,8 @@ function checkWholeLines({ learned, fileNames }: CheckedFiles): CourseCheck {
   const findings = new Findings();
   for (const { file } of learned) {
     if (!file.isTorn) continue;
-    const [line, value = ''] = [file.values.length, file.values.at(-1)];
+    const line = file.values.length;
+    const value = file.values.at(-1) ?? '';
     const text = `${file.name}, line ${line}: the last line ${quoteBytes(value)} may be cut off (no line break)`;
     findings.add(() => ({ file: file.name, line, value, text }));
   }

@@ -91,7 +91,8 @@ export async function runAttempt(
     isEnding = true;
     await cluster.close();
     await waitForJudge(watch, () => watch.isOver());
-    const [{ violations, unknown, state }, { expectation }] = [watch.verdict(), watch.result(null)];
+    const { violations, unknown, state } = watch.verdict();
+    const { expectation } = watch.result(null);
     const [first] = violations;
     const details = { remarks: [...remarks], recording: cluster.recordingProblem() === null ? keptPath : null };
     const [crash] = crashes;

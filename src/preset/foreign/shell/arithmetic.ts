@@ -66,7 +66,8 @@ export function evaluate(text: string, numbers: Numbers): number | null {
     return value;
   };
   const assignment = (): number => {
-    const [name = '', operator = ''] = [tokens[next], tokens[next + 1]];
+    const name = tokens[next] ?? '';
+    const operator = tokens[next + 1] ?? '';
     if (/^[-+*/%]?=$/.test(operator)) {
       next += 2;
       const operation = levels.map((level) => level[operator.charAt(0)]).find((each) => each !== undefined);

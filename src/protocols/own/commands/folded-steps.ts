@@ -119,7 +119,8 @@ function rowsOf(
 
 /** Messages of one type as one: `accept ballot 32, slot 2..115, command …`. */
 function messagesText(bodies: readonly string[]): string {
-  const [first = '', all] = [bodies[0], bodies.map(messageFieldsOf)];
+  const first = bodies[0] ?? '';
+  const all = bodies.map(messageFieldsOf);
   const { type } = hostedMessageParts(first);
   if (bodies.length === 1) return hostedMessageWords(first);
   if (!first.startsWith('{')) return `${type} ...`;

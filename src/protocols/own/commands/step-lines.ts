@@ -21,8 +21,10 @@ const linesAtEachEndMax = 40;
 const stallLinesMax = 28;
 /** Fewer lines than this around the beginning of a stall would tell nothing. */
 const contextLinesMin = 6;
-/** If no state has changed for this long, the steps that lead to the last change are shown, in so many lines or more. */
-const [quietMinMs, lastChangeLinesMin] = [2_000, 12];
+/** If no state has changed for this long, the steps that lead to the last change are shown. */
+const quietMinMs = 2_000;
+/** Those steps get at least this many lines. */
+const lastChangeLinesMin = 12;
 /** An end with fewer steps than this is not folded. */
 const foldedStepsMin = 12;
 /** After the work is done, a change that comes this often is routine, such as the count of a ticking timer. */

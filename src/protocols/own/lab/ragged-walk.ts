@@ -38,8 +38,10 @@ export function* walkRagged(walker: Walker): Steps {
   const { random, members, stage } = walker;
   const habitsByKind = new Map<string, readonly Reach[]>();
   const inTurn = pick(random, [50, 80, 80, 95]);
-  /** The latest stroke that each node began, and the latest event at which it heard what only a minority did. */
-  const [began, confided] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
+  /** The latest stroke that each node began. */
+  const began = new Map<NodeId, number>();
+  /** The latest event at which each node got a message that reached only a minority. */
+  const confided = new Map<NodeId, number>();
   // A node that only listens, such as a learner, can disagree with another only if it misses what that one hears.
   const [listeners, speakers] = [new Set<NodeId>(), new Set<NodeId>()];
   const deafChance = pick(random, [0, 70, 70, 90]);

@@ -40,8 +40,10 @@ const textWidth = 22;
 const widthPerField = 8;
 /** Holds a ballot beside `accepted {9 entries}`. */
 const twoFieldsWidth = 36;
-/** A card grows to this many rows for long values, and to that many for its number of fields. */
-const [valueRowsMax, fieldRowsMax] = [6, 12];
+/** A card grows to this many rows to show long values. */
+const valueRowsMax = 6;
+/** A card grows to this many rows to show many fields. */
+const fieldRowsMax = 12;
 const unchanged = { changedNames: [], everChangedNames: [] };
 
 export function ownPicture(facts: RunFacts): Picture {

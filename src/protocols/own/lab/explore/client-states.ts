@@ -87,7 +87,8 @@ export class ClientStates {
 
   #movesOfClient(clients: Clients, index: number): readonly ClientMove[] {
     const client = nodeId(this.protocol.nodes + index);
-    const [asked = 0, answered = 0] = [clients.asked[index], clients.answered[index]];
+    const asked = clients.asked[index] ?? 0;
+    const answered = clients.answered[index] ?? 0;
     const moveTo = (after: Clients, answer: SentInput | null, asks: boolean, fault: string | null): ClientMove => {
       const next = this.#idOf(asks ? { ...after, asked: after.asked.with(index, asked + 1) } : after);
       return { type: 'client', client, answer, next, sends: asks ? this.#requestsOf(index, asked) : [], fault };
