@@ -4,28 +4,32 @@ import { timedFaultsOf } from '../../src/preset/write-faults.js';
 import { findMoment } from '../../src/views/diagram/moments.js';
 import { paintLogLine } from '../../src/tui/panes/log-line.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
-import { feedOf, footerRows, press } from './scene.js';
+import type { ScreenCommand } from '../../src/tui/state/state.js';
+import { feedOf, footerRows, presetNamed, press } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 
-async function openRun(preset, { atMs = 1_000, overrides = [] } = {}) {
+async function openRun(preset: string, ...overrides: string[]) {
   const dashboard = await openDashboard(preset, 1, false, undefined, ['pace=full', ...overrides]);
   const { store, type, pass, records } = dashboard;
-  await pass(atMs);
-  const enter = async (key, text) => {
+  await pass(1_000);
+  const enter = async (key: string, text: string) => {
     await type(key, ...text, 'enter');
     await pass(200);
   };
   return {
     ...dashboard,
-    command: (line) => enter(':', line),
-    propose: (value) => enter('p', value),
-    hint: (...keys) => footerRows(press(store.state, store.facts, ...keys).state, store.facts).join(' '),
+    command: (line: string) => enter(':', line),
+    propose: (value: string) => enter('p', value),
+    hint: (...keys: string[]) => footerRows(press(store.state, store.facts, ...keys).state, store.facts).join(' '),
     wishes: () =>
       nodesOf(store.facts).flatMap(({ label, submittedValue: value }) => (value ? `${label} ${value}` : [])),
     log: () => Array.from(feedOf(records).eventLog.lines, ({ label, text }) => `${label} ${text}`).join('\n'),
-    eventOf: (words, wording) => findMoment(records, words, { wording }),
+    eventOf: (words: string, wording: 'any' | 'released') => findMoment(records, words, { wording }),
   };
 }
+
+const requestsIn = (commands: readonly ScreenCommand[]) =>
+  commands.flatMap((command) => (command.type === 'request' ? command.request : []));
 
 test('a second value goes to a free client, and the second row names both', async () => {
   const run = await openRun('run3');
@@ -48,7 +52,7 @@ test('values that are typed faster than the picture follows go to different clie
   const requests = keys.flatMap((key) => {
     const next = press(state, store.facts, key);
     state = next.state;
-    return next.commands.map(({ request }) => request);
+    return requestsIn(next.commands);
   });
   expect(requests).toMatchObject([{ type: 'next-decree' }, { client: 6 }, { client: 7 }]);
 });
@@ -89,9 +93,9 @@ test("where all clients have a value, a preset's value is replaced before a type
 });
 
 test('the prompt promises no rival where there is none, and no replacement before a client has asked', async () => {
-  const idle = await openRun('run', { overrides: ['clients=[{value: null}]'] });
+  const idle = await openRun('run', 'clients=[{value: null}]');
   expect(idle.hint('p')).toMatch(/Type a value, such as 99\. *$/);
-  const late = await openRun('run', { overrides: ['clients=[{value: 7, after: 1m}]'] });
+  const late = await openRun('run', 'clients=[{value: 7, after: 1m}]');
   expect(late.hint('p')).toContain('c3 asks for your value first, and then for its own, 7.');
 });
 
@@ -100,10 +104,9 @@ test('a saved preset names the client that the screen chose', async () => {
   await run.command('kill p0');
   await run.propose('tea');
   const { store } = run;
-  const [{ request }] = press(store.state, store.facts, 'p', ...'milk', 'enter').commands;
-  expect(timedFaultsOf([{ atMs: 5, request }], store.facts.cluster.preset)).toEqual([
-    { at: '5ms', do: 'propose milk', client: 'c6' },
-  ]);
+  const requests = requestsIn(press(store.state, store.facts, 'p', ...'milk', 'enter').commands);
+  const deeds = requests.map((request) => ({ atMs: 5, request }));
+  expect(timedFaultsOf(deeds, await presetNamed('run3'))).toEqual([{ at: '5ms', do: 'propose milk', client: 'c6' }]);
 });
 
 test('a value that a quorum has chosen closes its decree, even while no node knows it', async () => {
@@ -132,6 +135,7 @@ test("at any width, a line's decree is not wrapped apart from its number", async
   const line = [...feedOf(run.records).eventLog.lines].findLast(
     ({ note, level }) => note !== undefined && level === 'info',
   );
+  if (line === undefined) throw new Error('no line names its decree');
   for (let width = 20; width < 100; width++) {
     const style = { facts, width, onlyNode: null, labelWidth: 2, showTimes: false, wrap: true, pattern: null };
     expect(paintLogLine(line, style, 20, false).at(-1)).toContain('(decree 1)');

@@ -3,12 +3,13 @@ import { expect, test } from 'vitest';
 import { testSeeds } from '../../seeds.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { textOfNode } from './figures.js';
+import type { Frame } from './reading.js';
 import { shownDecreeFigures } from './shown-decree.js';
 import { command, frameOf, openUser } from './user.js';
 
-const wrongCards = (frame) => shownDecreeFigures(frame).filter(({ shown, expected }) => shown !== expected);
+const wrongCards = (frame: Frame) => shownDecreeFigures(frame).filter(({ shown, expected }) => shown !== expected);
 
-async function openDecided(target, seed = 1) {
+async function openDecided(target: string, seed = 1) {
   const user = await openUser({ target, seed, isLive: false, settings: ['pace=full'] });
   await user.wait(1_000);
   return user;
