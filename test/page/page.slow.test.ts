@@ -293,6 +293,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.click("document.querySelector('[data-key=n]')");
     const shared = `1/3 ${markup}2/3 Promised.`;
     expect(await shown('caption')).toBe(shared);
+    const sizeOf = (selector: string) => `parseFloat(getComputedStyle(document.querySelector('${selector}')).fontSize)`;
+    await browser.until(`${sizeOf('#caption p')} > Math.max(${sizeOf('#sentence')}, ${sizeOf('h1')})`);
     expect(await findings()).toEqual([]);
     for (const key of 'n,') await browser.press(key);
     expect(await shown('caption')).toBe('');
