@@ -8,9 +8,10 @@ import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { currentLayout, footerRowsFor } from '../../src/tui/panes/layout.js';
 import { selectionOf } from '../../src/tui/state/selected-message.js';
-import type { ClusterView, NodeView } from '../../src/views/trace/node-view.js';
-import { nodeOf } from '../../src/tui/state/facts.js';
+import { type ClusterView, isAlive, type NodeView } from '../../src/views/trace/node-view.js';
+import { nodeOf, nodesOf } from '../../src/tui/state/facts.js';
 import { initialState } from '../../src/tui/state/state.js';
+import { tryLineOf, tryTextOf } from '../../src/tui/state/tries.js';
 import { Store } from '../../src/tui/store.js';
 import { testSeeds } from '../seeds.js';
 import { footerRows, presetPlace, presetWith, widthOf } from './scene.js';
@@ -256,7 +257,10 @@ describe.each(presetsWithTries)('$name', ({ name, tryPlan: { things } }) => {
     const hand = await openRun(name, seed);
     for (const [index, [, right]] of steps.slice(0, count).entries()) {
       expect(hand.store.state.tries?.index).toBe(index);
+      const thing = things[index] ?? expect.fail('no thing');
+      expect(hand.store.state.tries?.isResultDue, thing.text).toBe(thing.result !== undefined);
       await all(right, wait)(hand);
+      expect(hand.store.state.tries?.tickedText).toBe(tryTextOf(thing));
     }
     expect(hand.store.state.tries?.index).toBe(count);
     return hand;
@@ -264,12 +268,29 @@ describe.each(presetsWithTries)('$name', ({ name, tryPlan: { things } }) => {
 
   test('each text fits its line at 80 columns, and says what this test does', () => {
     expect(things.map(({ text }) => text)).toEqual(steps.map(([text]) => expect.stringContaining(text)));
-    expect(things.filter(({ text }) => widthOf(` Try 1/9 ${text}`) > 80)).toEqual([]);
+    expect(things.filter((thing) => widthOf(` Try 1/9 ${tryTextOf(thing)}`) > 80)).toEqual([]);
   });
 
   test.each(testSeeds([2]))('following them ticks one after the other (seed %i)', async (seed) => {
     const { store } = await follow(steps.length, seed);
     expect(store.facts.verdict.state).toBe('holds');
+  });
+
+  const promising = [...things.keys()].filter(
+    (index) => !['nothing is decided', undefined].includes(things[index]?.result?.text),
+  );
+  const killServers: Deed = (hand) => {
+    const servers = nodesOf(hand.store.facts).filter(({ roles }) => !roles.includes('client'));
+    for (const { label } of servers.filter(isAlive)) hand.kill(label);
+  };
+
+  test.each(promising)('number %i states no result without a quorum, or without a network', async (index) => {
+    for (const fault of [killServers, (hand: Hand) => hand.type('L', '100')]) {
+      const hand = await follow(index, 1);
+      await all(fault)(hand);
+      const afterTick = tryLineOf(hand.store.state.tries ?? expect.fail('no line'), Infinity);
+      expect(afterTick.text).toBe(`${things[index]?.text}.`);
+    }
   });
 
   test.each([...steps.keys()])('something else does not tick number %i', async (index) => {
@@ -314,6 +335,25 @@ describe('the line', () => {
     expect(hand.footer()[0]).toMatch(/^ Try 2\/\d Go Down to a1/);
     hand.press('J');
     expect(hand.footer()[0]).toMatch(/^ Try 3\/\d Restart a1/);
+  });
+
+  test.each([
+    ['replicas', ['J', 'J'], 'r1', 'r2', 'two of three replicas are enough'],
+    ['run3', [], 'a1', 'a2', 'two votes suffice'],
+  ])('of %s states its result only while a majority is up', async (name, skips, first, second, result) => {
+    const hand = await openRun(name);
+    await all(keys(...skips), kill(first))(hand);
+    expect(hand.footer()[0]).toContain(result);
+    await all(kill(second), propose('put B 2'), wait)(hand);
+    expect(hand.footer()[0]).toMatch(/^ Try .* \(p\)\. /);
+    await all(keys('r'))(hand);
+    expect(hand.footer()[0]).toContain(result);
+  });
+
+  test('does not say that nothing is decided while a majority would be left', async () => {
+    const hand = await openRun('run3');
+    hand.press('J');
+    expect(hand.footer()[0]).toContain('Select a2, kill it too (X), and propose (p).');
   });
 
   test('is hidden by T, and neither that nor a prompt moves the picture', async () => {

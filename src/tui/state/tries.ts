@@ -5,8 +5,10 @@ import type { ClusterView } from '../../views/trace/node-view.js';
 import type { Narration } from '../../timeline/narration.js';
 
 type ThingToTry = {
-  /** Fits one line of 80 columns, after its number. */
+  /** What to do, without a full stop. With its number and its result, it fits one line of 80 columns. */
   readonly text: string;
+  /** What comes of it. The line leaves that out unless the cluster is as the result assumes, before and after the deed. */
+  readonly result?: { readonly text: string; isDue(now: ClusterView, start: TryStart): boolean };
   /** Whether it works as it says in the preset, which `--set` may have changed. By default, it always does. */
   fits?(preset: Preset): boolean;
   isDone(now: ClusterView, start: TryStart): boolean;
@@ -31,7 +33,10 @@ export type Tries = {
   readonly index: number;
   readonly start: TryStart;
   readonly isMissed: boolean;
-  /** Until then, the line shows the thing before `index` with its tick. */
+  /** Whether the line states the result of the thing that is awaited. */
+  readonly isResultDue: boolean;
+  /** The line of the thing before `index`, as it was when that was done. It stands with a tick until `tickedUntilMs`. */
+  readonly tickedText: string;
   readonly tickedUntilMs: number;
 };
 
@@ -57,6 +62,14 @@ const startOf = (cluster: ClusterView): TryStart => ({
   incarnations: new Map(Array.from(cluster.nodes.values(), ({ node, incarnation }) => [node, incarnation])),
 });
 
+export const tryTextOf = ({ text, result }: ThingToTry, isResultDue = true): string =>
+  result !== undefined && isResultDue ? `${text}: ${result.text}.` : `${text}.`;
+
+function withResultChecked(tries: Tries, present: ClusterView): Tries {
+  const isResultDue = tries.things[tries.index]?.result?.isDue(present, tries.start) ?? false;
+  return isResultDue === tries.isResultDue ? tries : { ...tries, isResultDue };
+}
+
 /**
  * Begins the things to try of the open run, or ticks one off. Returns `tries` itself if nothing has changed.
  *
@@ -68,13 +81,25 @@ export function updateTries(
   present: ClusterView,
   nowMs: number,
 ): Tries | null {
-  if (tries !== null) {
-    if (tries.isMissed) return isSettled(present) ? retry(tries, present) : tries;
-    const thing = tries.things[tries.index];
-    if (thing?.isMissed?.(present) === true) return { ...tries, isMissed: true, tickedUntilMs: 0 };
-    if (thing?.isDone(present, tries.start) !== true) return tries;
-    return { ...tries, index: tries.index + 1, start: startOf(present), tickedUntilMs: nowMs + tickShownMs };
-  }
+  const next = tries === null ? beginTries(presets, present) : followTries(tries, present, nowMs);
+  return next && withResultChecked(next, present);
+}
+
+function followTries(tries: Tries, present: ClusterView, nowMs: number): Tries {
+  if (tries.isMissed) return isSettled(present) ? retry(tries, present) : tries;
+  const thing = tries.things[tries.index];
+  if (thing?.isMissed?.(present) === true) return { ...tries, isMissed: true, tickedUntilMs: 0 };
+  if (thing?.isDone(present, tries.start) !== true) return tries;
+  return {
+    ...tries,
+    index: tries.index + 1,
+    start: startOf(present),
+    tickedText: tryTextOf(thing, withResultChecked(tries, present).isResultDue),
+    tickedUntilMs: nowMs + tickShownMs,
+  };
+}
+
+function beginTries(presets: readonly NamedTryPlan[], present: ClusterView): Tries | null {
   const { preset } = present;
   if (preset === null || (preset.trace ?? 'steps') !== 'steps' || present.isManuallyStarted) return null;
   const plan = tryPlanOf(preset, presets);
@@ -83,7 +108,15 @@ export function updateTries(
   if (plan?.fits(unplanned) !== true) return null;
   const things = plan.things.filter(({ fits }) => fits?.(unplanned) ?? true);
   if (things.length === 0) return null;
-  return { things, index: 0, start: startOf(present), isMissed: false, tickedUntilMs: 0 };
+  return {
+    things,
+    index: 0,
+    start: startOf(present),
+    isMissed: false,
+    isResultDue: false,
+    tickedText: '',
+    tickedUntilMs: 0,
+  };
 }
 
 const isSettled = ({ isPaused, typedValue, typedCommand }: ClusterView): boolean =>
@@ -107,7 +140,7 @@ export const skipTry = (tries: Tries, cluster: ClusterView): Tries => ({
 
 /** The line for the screen. */
 export function tryLineOf(
-  { things, index, isMissed, tickedUntilMs }: Tries,
+  { things, index, isMissed, isResultDue, tickedText, tickedUntilMs }: Tries,
   nowMs: number,
 ): { readonly label: string; readonly text: string; readonly isTicked: boolean } {
   if (isMissed)
@@ -116,9 +149,8 @@ export function tryLineOf(
       text: 'That moment has passed. Go on (Z) to the decision, and try again.',
       isTicked: false,
     };
-  const isTicked = nowMs < tickedUntilMs;
-  const shown = isTicked ? index - 1 : index;
-  const text = things[shown]?.text;
-  if (text === undefined) return { label: '✓ Done', text: 'Go on by yourself: B has more faults.', isTicked: true };
-  return { label: `${isTicked ? '  ✓' : 'Try'} ${shown + 1}/${things.length}`, text, isTicked };
+  if (nowMs < tickedUntilMs) return { label: `  ✓ ${index}/${things.length}`, text: tickedText, isTicked: true };
+  const thing = things[index];
+  if (thing === undefined) return { label: '✓ Done', text: 'Go on by yourself: B has more faults.', isTicked: true };
+  return { label: `Try ${index + 1}/${things.length}`, text: tryTextOf(thing, isResultDue), isTicked: false };
 }
