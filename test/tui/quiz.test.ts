@@ -70,6 +70,19 @@ describe('Q', { tags: 'slow' }, () => {
     expect(await miss(replay, 32)).toEqual(rules);
   });
 
+  test.each([
+    ['Q Q', false],
+    ['Q esc', false],
+    ['Q right right right right esc', false],
+    ['Z Q Q', true],
+    ['Q Z Z Q', true],
+    ['Q Z Q', false],
+  ])('ends its own pause, and no other: after %s, the cluster is paused: %s', async (keys, isPaused) => {
+    const { store, type } = await openDashboard('run3');
+    await type(...keys.split(' '));
+    expect([store.state.quiz, store.facts.cluster.isPaused]).toEqual([null, isPaused]);
+  });
+
   test('asks a question without a wrong choice once for each rule', async () => {
     const dashboard = await openDashboard('replicas');
     await dashboard.type('Q');

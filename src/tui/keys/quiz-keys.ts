@@ -4,7 +4,7 @@ import { whyNoQuestions } from '../../views/quiz/situation-finder.js';
 import { quizScrollMax } from '../screens/quiz-screen.js';
 import type { RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
-import { newQuiz, withNextQuestion, withoutQuiz, withQuestion } from '../state/quiz.js';
+import { endQuiz, newQuiz, withNextQuestion, withQuestion } from '../state/quiz.js';
 import {
   type KeyEffect,
   type Quiz,
@@ -15,6 +15,7 @@ import {
 } from '../state/state.js';
 import { type KeySection, mayControl, type Permission } from './key-row.js';
 import { move } from './list-keys.js';
+import { pauseCluster } from './pause-keys.js';
 import { startAgain } from './run-keys.js';
 import { goToEvent } from './time-keys.js';
 import { isPauseExpected } from '../state/pending-requests.js';
@@ -52,7 +53,7 @@ export const beginAwaitedQuiz: KeyEffect = (before, facts) => {
 };
 
 function toggleQuiz(before: State, facts: RunFacts): Transition {
-  if (before.quiz !== null) return transitionTo(withoutQuiz(before));
+  if (before.quiz !== null) return endQuiz(before, facts);
   if (isOpening(before, facts))
     return transitionTo(
       withFooterNotice({ ...before, isQuizAwaited: true }, 'The questions begin when the run has started.', 'info'),
@@ -63,7 +64,7 @@ function toggleQuiz(before: State, facts: RunFacts): Transition {
   if (state.screen === 'play' || state.guide !== null) return transitionTo(state);
   const canPause = mayControl(state, { ...facts, viewedEvent: null }) === null && !cluster.isManuallyStarted;
   if (canPause && !isPauseExpected(state, facts))
-    return transitionTo(state, { type: 'request', request: { type: 'pause-cluster' }, doneText: '' });
+    return transitionTo({ ...state, quiz: { ...newQuiz, ownsPause: true } }, pauseCluster);
   if (canPause || state.atEvent !== null) return transitionTo(state);
   // A run that is over begins again. One that we cannot pause goes on behind a frozen screen.
   return goToEvent(state, facts, kind === 'recorded' || endReason !== null ? events.first : events.total);
@@ -98,10 +99,10 @@ const scroll = (direction: Direction): KeyEffect =>
 
 const isAtResult = ({ quiz }: State): boolean => quiz?.practice != null && quiz.question === null;
 
-const stop = inQuiz((state, quiz) => {
+const stop: KeyEffect = (state, facts) => {
   if (isAtResult(state)) return transitionTo(state, { type: 'leave' });
-  return transitionTo(quiz.practice === null ? withoutQuiz(state) : withQuestion(state, quiz, null));
-});
+  return state.quiz?.practice == null ? endQuiz(state, facts) : transitionTo(withQuestion(state, state.quiz, null));
+};
 
 export const quizKeys: readonly KeySection[] = [
   {

@@ -215,7 +215,9 @@ const wholeRunKeys: KeySection = {
     },
     {
       keys: 'i',
-      label: 'show details of this run: its random seed, its faults, and how to watch it from another terminal',
+      label:
+        'show details of this run: the captions so far, its random seed, its faults, and how to watch it from ' +
+        'another terminal',
       effect: (state) => transitionTo(openPage(state, runPage)),
     },
   ],

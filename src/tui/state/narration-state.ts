@@ -8,7 +8,7 @@ import { tryPlanOf } from './tries.js';
 export type CaptionStop = {
   readonly remark: Remark;
   /**
-   * - 'countdown': it began in sight, and the user has done nothing since. It ends after the reading time.
+   * - 'countdown': it began in sight, and the user has pressed no key at any caption. It ends after the reading time.
    * - 'kept': it waits for Space.
    * - 'paused': the same after Z, but a fault or a request leaves the cluster paused.
    */
@@ -29,10 +29,21 @@ export type NarrationState = {
   readonly played: Remark | null;
   /** Whether the run has waited at the newest remark, and has gone on. */
   readonly isRead: boolean;
+  /** Whether the user has pressed a key at a caption of this run. All later captions then wait for Space. */
+  readonly isSelfPaced: boolean;
 };
 
-/** About 220 words a minute, and a look at the picture. */
-export const readingMsOf = (text: string): number => 1_500 + 45 * widthOf(text);
+/** 150 words a minute. */
+const wordMs = 400;
+/** Long words, and scripts without spaces, count as one word for so many columns. */
+const wordColumns = 5;
+const lookAtPictureMs = 3_000;
+
+/** The time to read a text and then look at the picture, in whole seconds. */
+export function readingMsOf(text: string): number {
+  const words = Math.max(text.split(' ').length, widthOf(text) / wordColumns);
+  return Math.ceil((words * wordMs + lookAtPictureMs) / 1_000) * 1_000;
+}
 
 /** Returns `state.narration` itself if nothing new was told, and null if the preset needs no rows. */
 export function updateNarration(
@@ -44,7 +55,7 @@ export function updateNarration(
   const isPlain = captions.length === 0 && isPlanOver;
   if (isPlain && (ending?.type === 'changed' || (hasTries && !mayControl))) return null;
   if (known?.toldCount === remarks.length) return known;
-  const fresh = { rows: hasTries ? 1 : 2, stop: null, played: null } as const;
+  const fresh = { rows: hasTries ? 1 : 2, stop: null, played: null, isSelfPaced: false } as const;
   return { ...(known ?? fresh), toldCount: remarks.length, toldAtMs: nowMs, isRead: false };
 }
 

@@ -9,7 +9,7 @@ import { isAlive } from '../../views/trace/node-view.js';
 import { formatThousands } from '../../views/words/words.js';
 import { truncate, widthOf } from '../terminal/width.js';
 import { runningMsBetween } from './clock.js';
-import { nodeOf, type RunFacts } from './facts.js';
+import { namedSpeedOf, nodeOf, type RunFacts } from './facts.js';
 import { readingMsOf } from './narration-state.js';
 import type { State } from './state.js';
 
@@ -95,8 +95,10 @@ function countdownText(presetMs: number, facts: NarratedFacts): string {
 }
 
 /** The next pace speeds up messages. But a wait for a timer is fast-forwarded already, and may even take longer. */
-export const isNextPaceFaster = ({ pace, clockSpeed, cluster }: RunFacts): boolean =>
-  fastForwardSpeeds[pace] === 1 || (clockSpeed === 1 && cluster.requests.waiting > 0);
+export function isNextPaceFaster(facts: RunFacts): boolean {
+  const { pace, awaitsMessages } = namedSpeedOf(facts);
+  return fastForwardSpeeds[pace] === 1 || awaitsMessages;
+}
 
 function areClientsIdle(facts: NarratedFacts): boolean {
   const { requests } = facts.cluster;

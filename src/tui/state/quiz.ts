@@ -5,11 +5,13 @@ import type { NodeQuestion } from '../../views/quiz/question.js';
 import { hasWrongChoice, questionOf } from '../../views/quiz/question-words.js';
 import { type FoundSituation, richnessOf, whyNoQuestions } from '../../views/quiz/situation-finder.js';
 import type { RunFacts } from './facts.js';
-import { type Quiz, type QuizAnswer, type State, withFooterNotice } from './state.js';
+import { isPauseExpected } from './pending-requests.js';
+import { type KeyEffect, type Quiz, type QuizAnswer, type State, transitionTo, withFooterNotice } from './state.js';
 
 export const newQuiz: Quiz = {
   answers: [],
   practice: null,
+  ownsPause: false,
   isStepping: false,
   question: null,
   choice: null,
@@ -84,3 +86,9 @@ export function withoutQuiz(state: State): State {
   const text = answers.length === 0 ? 'No more questions.' : `No more questions: ${scoreText(answers)}.`;
   return withFooterNotice({ ...state, quiz: null }, text, 'info');
 }
+
+/** Ends the questions of a run, and the pause that they began. */
+export const endQuiz: KeyEffect = (state, facts) =>
+  state.quiz?.ownsPause === true && facts.endReason === null && isPauseExpected(state, facts)
+    ? transitionTo(withoutQuiz(state), { type: 'request', request: { type: 'resume-cluster' }, doneText: '' })
+    : transitionTo(withoutQuiz(state));

@@ -13,7 +13,6 @@ import { presetWith } from '../scene.js';
 import { frameOf } from '../screen-checker/user.js';
 import { openDashboardOn } from '../simulated-dashboard.js';
 
-const turnMs = 500;
 const demoMaxMs = 900_000;
 
 export function fileWith(text: string, name = 'mine.yaml'): string {
@@ -66,10 +65,17 @@ export const asCluster =
     },
   });
 
-/** `next` is the preset that the user may open afterwards. */
-type Options = { next?: string; seed?: number; set?: readonly string[]; disguise?: (session: Session) => Session };
+/** `next` is the preset that the user may open afterwards. The clocks move in turns of `turnMs`. */
+type Options = {
+  next?: string;
+  seed?: number;
+  set?: readonly string[];
+  turnMs?: number;
+  disguise?: (session: Session) => Session;
+};
 
-export async function watch(name: string, { next, seed = 1, set = [], disguise = (session) => session }: Options = {}) {
+export async function watch(name: string, given: Options = {}) {
+  const { next, seed = 1, set = [], turnMs = 500, disguise = (session: Session) => session } = given;
   const preset = await presetWith(name, [...set, `seed=${seed}`]);
   const nextPreset = next === undefined ? null : await presetWith(next, []);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
@@ -124,7 +130,7 @@ export async function watch(name: string, { next, seed = 1, set = [], disguise =
     async untilEnd() {
       await until(() => store.facts.narration?.ending != null);
       // The last text may still have its reading time.
-      await wait(12_000, () => screen().some((row) => row.startsWith(' End')));
+      await wait(20_000, () => screen().at(-3)?.startsWith(' End') === true);
     },
   };
 }

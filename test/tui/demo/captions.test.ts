@@ -13,18 +13,20 @@ import { asCluster, sharedEventDemo, watch } from './audience.js';
 async function atFirstCaption(options?: Parameters<typeof watch>[1]) {
   const demo = await watch('adopt', options);
   await demo.untilCaption(1);
+  // A Space in the first second would count as one for the text before.
+  await demo.wait(1_000);
   return demo;
 }
 
 test('the screen stops at the very event, for the reading time', async () => {
   const { store, records, wait, screen, isStopped } = await atFirstCaption();
   const event = findFact(records, [{ node: 'a3', verb: 'accepts', detail: 'tea' }], 0);
-  const secondsLeft = () => Number(/^ 1\/4 (\d)s /.exec(screen().at(-3) ?? '')?.[1]);
-  expect(secondsLeft()).toBeGreaterThan(4);
-  await wait(4_000);
+  const secondsLeft = () => Number(/^ 1\/4 (\d+)s /.exec(screen().at(-3) ?? '')?.[1]);
+  expect(secondsLeft()).toBeGreaterThan(11);
+  await wait(10_000);
   expect(secondsLeft()).toBeLessThan(4);
   expect([isStopped(), store.facts.events.total]).toEqual([true, event]);
-  await wait(3_000);
+  await wait(4_000);
   expect([isStopped(), store.facts.events.total]).toEqual([false, records.length]);
 });
 
@@ -42,7 +44,7 @@ test.each(['down', '?', 'i', 'B', ':', 'left', 'left :', 'right', '>', 'left >',
     const { store, type, wait, screen, isStopped } = await atFirstCaption();
     const { total } = store.facts.events;
     await type(...keys.split(' '));
-    await wait(8_000);
+    await wait(16_000);
     expect([isStopped(), store.facts.events.total]).toEqual([true, total]);
     expect(screen().join()).toContain('PAUSED');
     expect(screen()).toHaveLength(24);
@@ -53,9 +55,9 @@ test.each(['?', 'i', 'left'])('a caption that comes behind "%s" waits, and Space
   const { type, wait, told, untilCaption, isStopped } = await atFirstCaption({ disguise: asCluster(new Set()) });
   await type('space', key);
   await untilCaption(2);
-  await wait(8_000);
+  await wait(16_000);
   await type('space');
-  await wait(8_000);
+  await wait(16_000);
   expect([isStopped(), told()]).toEqual([true, expect.stringMatching(/^2\/4 /)]);
 });
 
@@ -67,11 +69,12 @@ test('in a prompt, Space types a space', async () => {
 });
 
 test('captions of one event come in turn, and a late Space skips none', async () => {
-  const { type, told, until } = await watch(sharedEventDemo());
+  const { type, told, until, wait } = await watch(sharedEventDemo());
   await until(() => told().startsWith('1/3 Asked. Space'));
   await until(() => told().startsWith('2/3'));
   await type('space');
   expect(told()).toMatch(/^2\/3 Promised\. Space/);
+  await wait(1_000);
   await type('space');
   expect(told()).not.toContain('2/3');
 });
@@ -80,8 +83,9 @@ test.each([
   ['simulated', {}],
   ['live', { disguise: asCluster(new Set()) }],
 ])('a refused fault costs no caption, and an accepted one ends the stop: %s', async (_, options) => {
-  const { store, type, told, until, screen, isStopped } = await watch(sharedEventDemo(), options);
+  const { store, type, told, until, wait, screen, isStopped } = await watch(sharedEventDemo(), options);
   await until(() => told().startsWith('1/3'));
+  await wait(1_000);
   await type(...':resume a1', 'enter');
   expect(screen().join()).toMatch(/1\/3.*PAUSED.*a1 is not paused/);
   await type('space');
@@ -149,7 +153,7 @@ test.each([
 test.each(['right', '>'])('"%s" steps a stopped simulation up to the next caption, and no further', async (key) => {
   const { type, wait, told } = await atFirstCaption();
   await type('space', ...Array.from({ length: 15 }, () => key));
-  await wait(8_000);
+  await wait(16_000);
   expect(told()).toMatch(/^2\/4 .* Space go on/);
 });
 
@@ -181,14 +185,14 @@ test.each([
   const { store, type, wait, isStopped } = await atFirstCaption();
   const { total } = store.facts.events;
   await type('Z', ...keys);
-  await wait(8_000);
+  await wait(16_000);
   expect([isStopped(), store.facts.events.total]).toEqual([true, total]);
 });
 
 test('a window that is made too low for a caption keeps it, and says how to go on', async () => {
   const { store, wait, screen } = await atFirstCaption();
   store.dispatch({ type: 'resize', columns: 80, rows: 18 });
-  await wait(8_000);
+  await wait(16_000);
   expect(screen()[0]).toContain('PAUSED');
   expect(screen().at(-1)).toContain('Space go on');
 });
@@ -224,10 +228,15 @@ test.each([
 });
 
 test('a pause, a step and the pace leave the captions on', async () => {
-  const { type, untilEnd, told } = await atFirstCaption();
+  const { type, until, untilEnd, told, isStopped } = await atFirstCaption();
   await type('space', 'Z', 'right', 'Z', '+');
+  for (const number of [2, 3, 4]) {
+    await until(isStopped);
+    expect(told()).toContain(`${number}/4`);
+    await type('space');
+  }
   await untilEnd();
-  expect(told()).toMatch(/^End tea is decided.* it\. S again/);
+  expect(told()).toMatch(/^End tea is decided.* it\. i read captions S again/);
 });
 
 test.each(['kill l6', 'propose Kaffee', 'loss 1%'])('":%s" ends the captions, also in a replay', async (line) => {
@@ -244,7 +253,7 @@ test.each(['kill l6', 'propose Kaffee', 'loss 1%'])('":%s" ends the captions, al
 test('a replay shows the caption of the viewed event, without waiting', async () => {
   const demo = await watch('adopt');
   await demo.untilEnd();
-  expect(demo.nowMs()).toBeLessThan(60_000);
+  expect(demo.nowMs()).toBeLessThan(90_000);
   const { store, told, screen } = await watch('adopt', { disguise: () => recordedSession(demo.records) });
   expect(told()).toMatch(/^End tea is decided/);
   store.dispatch({ type: 'view', atEvent: demo.store.facts.narration?.remarks[3]?.event ?? 0 });
@@ -312,11 +321,12 @@ const disagree = (record: TraceRecord): TraceRecord => {
 test('a caption is not lost behind the evidence of a violation', async () => {
   const holds = new Set();
   const set = ['captions=[{when: learns, say: One.}, {when: learns, say: Two.}]'];
-  const { store, records, type, told, screen, untilCaption } = await watch('adopt', {
+  const { store, records, type, wait, told, screen, untilCaption } = await watch('adopt', {
     set,
     disguise: asCluster(holds, disagree),
   });
   await untilCaption(2);
+  await wait(1_000);
   await type('v');
   expect(screen().join()).toMatch(/^(?=.*VIOLATED)(?=.*PAUSED)(?!.*Two\.)/i);
   await type('space');

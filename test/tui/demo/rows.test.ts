@@ -19,6 +19,7 @@ test('a plan says what comes, and an idle cluster fast-forwards to it', async ()
   const demo = await watch(presetFile(store('propose put B 1', 'kill leader', 'heal all', 'propose get B')));
   await demo.until(() => demo.told().includes('0 of 2 answered · + is faster'));
   await demo.until(() => demo.store.facts.cluster.requests.answered === 1);
+  await demo.wait(1_000, () => !demo.told().includes('faster'));
   expect(demo.told()).toMatch(/^Next: kill leader, within 1\d s B plan 1 of 2 answered T hide/);
   await demo.type('B');
   expect(demo.screen().join('\n')).toMatch(/Planned *\n.*kill leader *\n +within 3\d s +heal all *\n.*propose get B/);
@@ -55,7 +56,7 @@ test.each([
 ])('a preset with %s ends', async (_, data) => {
   const { untilEnd, told } = await watch(presetFile({ ...decree, ...data }));
   await untilEnd();
-  expect(told()).toMatch(/^End x is decided.* it\. S again/);
+  expect(told()).toMatch(/^End x is decided.* it\.( i read captions)? S again/);
 });
 
 test('a simulation in which nothing more happens still reaches its time limit', async () => {

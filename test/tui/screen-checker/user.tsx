@@ -27,6 +27,7 @@ import { installation } from '../guided-run.js';
 import { openDashboardOn } from '../simulated-dashboard.js';
 import type { Frame } from './reading.js';
 import { lateSession, playedSession } from './late-session.js';
+import { SpeedWatch } from './speed.js';
 
 /** Recorded with `host --bin test/guests/fixtures/moody-echo.mjs -w echo`, with typed requests, a kill and two pauses. */
 const hostedRecording = 'test/tui/screen-checker/moody-echo.ndjson';
@@ -69,6 +70,7 @@ export async function openUser(plan: Omit<Opening, 'clock' | 'random'>, look: Lo
   const start = async () => ({ ok: true, session, onViolation: () => {} }) as const;
   const dashboard = await openDashboardOn(target, async () => ({ ok: true, start }), clock);
   const { store } = dashboard;
+  const speeds = new SpeedWatch();
   const deeds = [`${target}, ${session.kind}, pace ${preset.pace}, trace ${preset.trace ?? 'steps'}`];
   return {
     session,
@@ -78,6 +80,7 @@ export async function openUser(plan: Omit<Opening, 'clock' | 'random'>, look: Lo
     store,
     async type(...keys) {
       deeds.push(keys.map((key) => (key.length === 1 ? key : `<${key}>`)).join(''));
+      speeds.noteKey(clock.nowMs());
       await dashboard.type(...keys);
       if (store.state.overlay?.type === 'question') await dashboard.type('y');
       if (store.state.overlay !== null) await dashboard.type('esc');
@@ -87,6 +90,7 @@ export async function openUser(plan: Omit<Opening, 'clock' | 'random'>, look: Lo
       for (let left = ms; left > 0; left -= 250) {
         await dashboard.pass(Math.min(left, 250));
         vi.advanceTimersByTime(Math.min(left, 250));
+        speeds.see(dashboard.header(), clock.nowMs());
       }
     },
     look: () => look(frameOf(store), deeds),
