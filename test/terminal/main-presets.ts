@@ -85,15 +85,15 @@ export function describePreset(preset: keyof typeof walks): void {
 
       test('a killed node looks dead until it is restarted', async () => {
         terminal.press(`g${'j'.repeat(place)}X`);
-        await untilCard(/━ killed ┓|^ ✕ /);
+        await untilCard(/━ killed ┓|^ killed /);
         terminal.press('r');
-        await untilCard(/killed|starting|^ ✕ /, false);
+        await untilCard(/killed|starting/, false);
         await terminal.until(/ (\d+) of \1 \w+ up/);
       });
 
       test('loss shows on the card and on its wire', async () => {
         terminal.press('l30\r');
-        await untilCard(/loss 30 ?%|^ ! /);
+        await untilCard(/loss 30 ?%|^ loss |^ ! /);
         await untilPicture(hasLossyWire);
         terminal.press('l0\r');
         await untilCard(/loss|^ ! /, false);

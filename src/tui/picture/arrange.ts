@@ -6,11 +6,18 @@
  *     ╰──────╯       ╰┄┄┄┄┄┄│ a3 │
  */
 import type { NodeId } from '../../paxos/ballot.js';
-import { type LogPlace, mayStandBeside, placeBelow, placeBeside, rowsBelow, widthBeside } from './log-place.js';
-import type { CardGroup, PictureColumn, Picture } from './model.js';
+import {
+  areValuesWholeBeside,
+  type LogPlace,
+  mayStandBeside,
+  placeBelow,
+  placeBeside,
+  rowsBelow,
+  widthBeside,
+} from './log-place.js';
+import type { CardForm, CardGroup, PictureColumn, Picture } from './model.js';
 import {
   bandHeight,
-  type CardForm,
   cellWidthOf,
   columns,
   type GroupsByColumn,
@@ -21,6 +28,7 @@ import {
   stack,
   stacksHeight,
 } from './stacks.js';
+import { type Widths, wireEndsWidth, withValueRoom } from './value-room.js';
 
 type Box = { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 
@@ -51,11 +59,14 @@ export type Wall = {
   readonly below: number | null;
 };
 
+/** Stands above the cards of the group whose title is `groupTitle`. */
+export type Title = { readonly text: string; readonly x: number; readonly y: number; readonly groupTitle: string };
+
 export type Arrangement = {
   readonly width: number;
   readonly height: number;
   readonly networkX: number;
-  readonly titles: readonly { readonly text: string; readonly x: number; readonly y: number }[];
+  readonly titles: readonly Title[];
   readonly cards: ReadonlyMap<NodeId, CardPlace>;
   readonly wires: readonly Wire[];
   readonly walls: readonly Wall[];
@@ -86,14 +97,17 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
   const groups = groupsByColumn(picture);
   for (const plan of plans) {
     if (plan.log !== null && picture.log === null) continue;
-    if (plan.log === 'beside' && !mayStandBeside(picture)) continue;
+    if (plan.log === 'beside' && !(mayStandBeside(picture) && areValuesWholeBeside(picture, width))) continue;
     const widths =
       plan.wireWidth === undefined ? widthsOf(groups, plan, width, picture) : crowdedWidths(groups, plan, width);
     if (widths === null) continue;
     const logRows = plan.log === 'below' ? rowsBelow(picture) : 0;
     const stacking = stack(groups, { widths, heightMax: heightMax - logRows, poorest: plan.poorest });
     if (stacking === null) continue;
-    const placed = place(stacking, widths, width);
+    const forValues = withValueRoom(widths, stacking);
+    // A narrower window has the cells below, and would show more of the cards.
+    if (plan.log === 'beside' && !forValues.areValuesWhole) continue;
+    const placed = place(stacking, forValues.widths, width);
     const lacksTitle = placed.titles.length < picture.groups.length;
     if (plan.log !== null && picture.keepsTitles === true && lacksTitle) continue;
     const beside = plan.log === 'beside' ? placeBeside(picture, placed, width) : null;
@@ -107,8 +121,6 @@ export function arrange(picture: Picture, width: number, heightMax: number): Arr
   }
   return null;
 }
-
-type Widths = { readonly [Part in PictureColumn | `${PictureColumn}Wire` | 'margin']: number };
 
 /** The width of a part at four stages: the least, enough for most labels, comfortable, and the most. */
 type Stages = readonly [number, number, number, number];
@@ -124,8 +136,7 @@ const yieldingCardMin = 20;
 const firstFieldsWidth = 36;
 
 function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number, { verbWidth = 0 }: Picture): Widths | null {
-  // Beside its verb, a label needs room for its arrowhead and a sender's dot.
-  const verbWire = Math.min(verbWireMax, verbWidth + 2);
+  const verbWire = Math.min(verbWireMax, verbWidth + wireEndsWidth);
   const cardStages = (own: readonly CardGroup[]): Stages => {
     if (own.length === 0) return absent;
     const text = Math.max(...own.map(({ textWidth }) => textWidth)) + 4;
@@ -235,7 +246,7 @@ type Placed = Pick<Arrangement, 'networkX' | 'titles' | 'cards' | 'wires' | 'wal
 function place({ bands, free, height }: Stacking, widths: Widths, width: number): Placed {
   const networkX = widths.margin + widths.left + widths.leftWire;
   const xs = { left: widths.margin, right: networkX + 1 + widths.rightWire };
-  const titles: Placed['titles'][number][] = [];
+  const titles: Title[] = [];
   const cards = new Map<NodeId, CardPlace>();
   const wires: Wire[] = [];
   const walls: Wall[] = [];
@@ -243,7 +254,7 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
   const placeStack = (each: Stack, column: PictureColumn, top: number, pitch: number, hasTitle: boolean): void => {
     const { form, cardHeight, cardsPerRow } = each;
     const x = xs[column];
-    if (each.title !== null) titles.push({ text: each.title, x: x + 1, y: top });
+    if (each.title !== null) titles.push({ text: each.title, x: x + 1, y: top, groupTitle: each.group.title });
     const stackWidth = widths[column] + (column === 'left' ? overhangOf(each, widths) : 0);
     const cardWidth = Math.floor(stackWidth / cardsPerRow);
     const nameWidth = nameWidthOf(each.group);
@@ -302,7 +313,8 @@ const answerWireWidth = 11;
 /** What a strip of clients takes from its wire, so that each cell has room for a tick beside its value. */
 function overhangOf({ form, group, cardsPerRow }: Stack, { left, leftWire }: Widths): number {
   if (form !== 'cell' || !group.isMinor) return 0;
-  return Math.max(0, Math.min(cardsPerRow * (cellWidthOf(group) + 1) - left, leftWire - answerWireWidth));
+  const cellWidth = nameWidthOf(group) + 3 + Math.max(group.briefWidth, group.valueRoom?.valueWidth ?? 0);
+  return Math.max(0, Math.min(cardsPerRow * cellWidth - left, leftWire - answerWireWidth));
 }
 
 /** The rows of a card from its middle outwards, the lower one of two first. */

@@ -5,12 +5,14 @@ import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js'
 import type { Role } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
+import type { ValueWidths } from '../../views/trace/value-widths.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { currentWaits, countdownLabel } from '../../views/cluster/waits.js';
 import { hasLostVote, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
 import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
 import { worstFaultText } from '../parts/column.js';
 import type { RunFacts } from '../state/facts.js';
+import { lossWord, nodeTableFaultTexts } from '../state/faults-in-force.js';
 import type { LookName } from '../terminal/look.js';
 import { type Card, type CardRow, type MessageLabel, type Span, span } from './model.js';
 import { isSyncing } from './syncing.js';
@@ -20,7 +22,17 @@ export type CardContent = Pick<Card, 'rows' | 'summary' | 'brief'> &
   Partial<
     Pick<
       Card,
-      'standing' | 'tag' | 'isLeader' | 'footnote' | 'aside' | 'lines' | 'decided' | 'fittedRows' | 'splitSummary'
+      | 'standing'
+      | 'isStandingRole'
+      | 'lineWithoutValue'
+      | 'tag'
+      | 'isLeader'
+      | 'footnote'
+      | 'aside'
+      | 'lines'
+      | 'decided'
+      | 'fittedRows'
+      | 'splitSummary'
     >
   >;
 
@@ -35,12 +47,29 @@ const presences: { readonly [State in ProcessState]: Card['presence'] } = {
   unheard: 'absent',
 };
 
+/** Each has at most four letters, which is the room in the smallest cell. */
+const shortStates: { readonly [State in Exclude<ProcessState, 'up'>]: string } = {
+  paused: 'halt',
+  stopped: 'down',
+  killed: 'dead',
+  crashed: 'dead',
+  later: 'off',
+  starting: 'boot',
+  unheard: 'mute',
+};
+
+/** One word for what is wrong with a node; undefined if the usual words are short already. */
+function shortState(node: NodeView, facts: RunFacts): string | undefined {
+  if (node.processState !== 'up') return shortStates[node.processState];
+  return node.mustAbstain || nodeTableFaultTexts(node).length > 0 ? undefined : lossWord(node, facts);
+}
+
 export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): Card {
   const presence = presences[node.processState];
   const faultText = isSyncing(node, facts) ? 'syncing' : worstFaultText(node, facts, false);
   const word = presence === 'up' ? faultText : node.processState;
   const look = presence === 'dead' ? 'bad' : presence === 'absent' ? 'dim' : 'warn';
-  const trouble = word === undefined ? null : span(word, look);
+  const trouble = word === undefined ? null : { ...span(word, look), short: shortState(node, facts) ?? word };
   const side = sideOf(node.node, facts.cluster.faultSettings?.groups ?? []);
   return {
     standing: null,
@@ -77,6 +106,13 @@ export const textRow = (label: string, ...spans: readonly Span[]): CardRow => ({
 });
 
 export const withTopic = (about: string, each: Span): Span => (each.text === '' ? each : { ...each, about });
+
+/** The columns of the run's widest request and answer. */
+export const valueWidthsOf = ({ cluster }: RunFacts): Pick<ValueWidths, 'request' | 'answer'> =>
+  cluster.activity?.valueWidths ?? { request: 0, answer: 0 };
+
+/** A row whose label becomes an arrow before its value is cut. */
+export const arrowRow = (label: string, value: Span): CardRow => ({ ...textRow(label, value), mark: '→' });
 
 export const minor = (row: CardRow): CardRow => ({ ...row, rank: 4 });
 

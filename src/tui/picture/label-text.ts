@@ -76,6 +76,7 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
   if (text !== undefined) return { text, below: '' };
   const wrapped = hasRowBelow ? inTwoRows(verb, room + 1) : null;
   if (wrapped !== null) return wrapped;
+  if (label.shortName !== undefined && widthOf(label.shortName) <= room) return { text: label.shortName, below: '' };
   if (room + 1 >= cutVerbWidthMin) return { text: withoutMiddle(verb, room + 1), below: '' };
   return { text: fitting([named(senders, '…'), named(senders, ''), '…']) ?? '', below: '' };
 }

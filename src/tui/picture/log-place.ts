@@ -19,6 +19,13 @@ export type LogPlace = {
 /** Six short commands up to 120 columns, and then two of each three further columns. */
 export const widthBeside = (width: number): number => 46 + Math.floor((Math.max(0, width - 118) * 2) / 3);
 
+/** Older cells make room for whole values, as long as this many stay in sight. */
+export const cellsMin = 3;
+
+/** Each cell has the brackets of a vote, and a gap. */
+export const areValuesWholeBeside = ({ log }: Picture, width: number): boolean =>
+  cellsMin * ((log?.valueWidth ?? 0) + 3) - 1 <= widthBeside(width);
+
 const nodesWithRoom = (log: Picture['log']): readonly NodeId[] => log?.expectedNodes ?? log?.nodes ?? [];
 
 /** A log stands beside the cards only if every card on the right has cells. */

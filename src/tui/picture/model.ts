@@ -21,6 +21,8 @@ export type Span = {
   readonly isWrong?: boolean;
   /** Words behind a value usually go before the value is cut. These stay, such as the ballot of a vote. */
   readonly isKept?: boolean;
+  /** A value that was given up. It is cut before the values beside it. */
+  readonly isGivenUp?: boolean;
 };
 
 export const span = (text: string, look: LookName = 'plain'): Span => ({ text, look });
@@ -39,6 +41,8 @@ type Rank = 1 | 2 | 3 | 4 | 5;
 /** A row of a card: a label, and a text, a quorum meter or a timer. */
 export type CardRow = {
   readonly label: string;
+  /** Takes the label's place before a value is cut. */
+  readonly mark?: string;
   /** 2 if absent. */
   readonly rank?: Rank;
   /** Where the row stands if the card is too short for it. If a word has the upper edge, it takes the lower one. */
@@ -64,14 +68,16 @@ export type Card = {
   readonly presence: 'up' | 'paused' | 'dead' | 'absent';
   /** Whether the node has lost the disk with which it could vote or propose. */
   readonly hasLostVote?: boolean;
-  /** What is wrong with the node, such as "killed" or "loss 20%". */
-  readonly trouble: Span | null;
+  /** What is wrong with the node, such as "killed" or "loss 20%". `short` says it where that has no room. */
+  readonly trouble: (Span & { readonly short?: string }) | null;
   /** What the user has asked for, such as "killing…", until the trace shows it. It comes before every other word. */
   readonly pendingWord?: string;
   /** Whether the violation on the screen needs this node (`violation.ts`). Its frame is red then. */
   readonly isCulprit?: boolean;
   /** The node's part at the moment, such as "leader" or "phase 2". */
   readonly standing: Span | null;
+  /** Whether `standing` is the node's role, such as "follower". A line keeps that before its ballot. */
+  readonly isStandingRole?: boolean;
   /** Stands behind the name on the frame: a proposer's ballot. */
   readonly tag?: string;
   /** Whether the node leads, or did so when it died. */
@@ -92,6 +98,8 @@ export type Card = {
   readonly aside?: CardRow;
   /** The facts of ranks 1 and 2 for a card without a frame, in several lengths, the longest first. Else `summary`. */
   readonly lines?: readonly (readonly Span[])[];
+  /** Stands in place of a line whose value would be cut, if the cells of a log show that value. */
+  readonly lineWithoutValue?: readonly Span[];
   /** A word or two, for a card that has shrunk to a cell. */
   readonly brief: Span;
   /** The newest decision that the node knows. */
@@ -100,7 +108,18 @@ export type Card = {
   readonly footnote?: readonly Span[];
 };
 
-/** The cards of one role. Sizes depend on the cluster alone, so that nothing jumps while the run goes on. */
+export type CardForm = 'framed' | 'line' | 'cell';
+
+/** What the cards of a group need, so that the widest value of the run is whole. */
+export type ValueRoom = {
+  readonly valueWidth: number;
+  /** The width of a card's text. It is at most what a value of `limit` columns needs without the words that may yield. */
+  textWidth(form: CardForm, limit: number): number;
+  /** The cards leave their wire the room for a verb of this width. */
+  readonly verbWidth: number;
+};
+
+/** The cards of one role. Sizes depend only on the cluster and its widest values, so that nothing jumps. */
 export type CardGroup = {
   /** Empty if the picture has only one kind of node, which needs no name. */
   readonly title: string;
@@ -114,6 +133,7 @@ export type CardGroup = {
   readonly briefWidth: number;
   /** Up to this width of their text, the cards also take the room that the wires do not need. */
   readonly wantedWidth?: number;
+  readonly valueRoom?: ValueRoom;
   /** The side of the network on which the group stands. */
   readonly column: PictureColumn;
   /** Minor groups shrink first. */
@@ -150,6 +170,8 @@ export type CellLog = {
   readonly decidedEnd: number;
   /** A position that stays in sight, though newer ones then do not. */
   readonly keptInSight?: number;
+  /** The width of the widest value so far. The cells stand beside the cards only if it is whole there. */
+  readonly valueWidth?: number;
   /** Under load, cells are narrow and all of one width, and a command that does not fit is shown as a count. */
   readonly isUnderLoad?: boolean;
   /** Explains the cells. It stands behind the longest caption, if the cells are in sight. */
@@ -160,6 +182,8 @@ export type CellLog = {
 /** How a message reads on a wire: `name` such as "accept", `detail` such as its value, and if there is room, `note`. */
 export type MessageLabel = {
   readonly name: string;
+  /** Stands for a `name` that would be cut. */
+  readonly shortName?: string;
   readonly detail: string;
   readonly note?: string;
   /** Messages of rival ballots share a label only if the rows run out. */

@@ -8,8 +8,14 @@ import { type Grid, spansWidth } from './grid.js';
 import { type Card, type CardRow, type Span, span } from './model.js';
 import { valueWidthMin, type ValuesInSight } from './values.js';
 
-/** `role` stands on a frame whose column has no room for titles. */
-type CardContext = { readonly role: string; readonly isSelected: boolean; readonly values: ValuesInSight };
+type CardContext = {
+  /** Stands on a frame whose column has no room for titles. */
+  readonly role: string;
+  readonly isSelected: boolean;
+  /** Whether the card's decided value stands in the title of its strip. */
+  readonly isInTitle: boolean;
+  readonly values: ValuesInSight;
+};
 
 export function paintCard(grid: Grid, card: Card, place: CardPlace, context: CardContext): void {
   (place.form === 'framed' ? paintFramed : paintLine)(grid, card, place, context);
@@ -42,14 +48,15 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
     if (spans.length > 0) grid.putSpans(side === 'left' ? x + 1 : x + width - 1 - length, row, padded, length);
   };
   const stale = (spans: readonly Span[]): readonly Span[] => spans.map((each) => staleSpan(each, card));
-  const isSummaryCut = height === 3 && spansWidth(wholeRowSpans(card.summary, width - 4, values)) > width - 4;
-  const [request, result] = isSummaryCut ? (card.splitSummary ?? []) : [];
-  const rows = request === undefined ? fittingRows(card, width - 4, height - 2) : [request];
-  const displaced = byRank(card.rows.filter(({ edge, label }) => edge && !rows.some((row) => row.label === label)));
+  const upperRoom = x + width - 2 - afterTag;
+  const split =
+    height === 3 ? splitRows(card, { room: width - 4, upperRoom: word === null ? upperRoom : 0 }, values) : null;
+  const rows = split === null ? fittingRows(card, width - 4, height - 2) : [split.row];
+  const displaced =
+    split?.inEdges ?? byRank(card.rows.filter(({ edge, label }) => edge && !rows.some((row) => row.label === label)));
 
   // The upper edge has a running node's standing, the lower one its faults, or that a dead node was the leader.
   const upperWord = word ?? (place.hasTitle || role === '' ? null : span(role, 'dim'));
-  const upperRoom = x + width - 2 - afterTag;
   const upperRow = displaced.find(
     (row) => word === null && row.edge === 'upper' && spansWidth(wholeRowSpans(row, upperRoom, values)) <= upperRoom,
   );
@@ -59,7 +66,7 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   else if (upperWord !== null && upperRoom > 0 && !isWordBelow)
     putInEdge([span(truncate(upperWord.text, upperRoom), upperWord.look)], y, 'right');
 
-  const lowerRows = result === undefined ? displaced.filter((row) => row !== upperRow) : [result];
+  const lowerRows = displaced.filter((row) => row !== upperRow);
   const lowerWord = isWordBelow ? word : lowerWordOf(card, lowerRows[0], width - 4);
   const lowerRoom = width - 4 - (lowerWord === null ? 0 : widthOf(lowerWord.text) + 2);
   const lower =
@@ -85,6 +92,23 @@ function paintFramed(grid: Grid, card: Card, place: CardPlace, { role, isSelecte
   }
 }
 
+/**
+ * The rows of a frame with one row, if its summary is too long for that. The request has the row, and its result the
+ * lower edge. If only the two together hold the result, the request moves to the upper edge.
+ */
+function splitRows(
+  { summary, splitSummary }: Card,
+  { room, upperRoom }: { readonly room: number; readonly upperRoom: number },
+  values: ValuesInSight,
+): { readonly row: CardRow; readonly inEdges: readonly CardRow[] } | null {
+  const fits = (row: CardRow, width: number): boolean => spansWidth(wholeRowSpans(row, width, values)) <= width;
+  if (splitSummary === undefined || fits(summary, room)) return null;
+  const [request, result] = splitSummary;
+  if (fits(result, room) || !fits(request, upperRoom) || wrappedAnswer(result, room, room) === null)
+    return { row: request, inEdges: [result] };
+  return { row: result, inEdges: [{ ...request, edge: 'upper' }] };
+}
+
 /** An answer that is too long for a card's last row goes on in the lower edge, if it is whole then. */
 function wrappedAnswer(
   row: CardRow | undefined,
@@ -106,12 +130,14 @@ function wrappedAnswer(
 const pendingSpan = ({ pendingWord }: Card, room: number): Span | null =>
   pendingWord === undefined ? null : span(truncate(pendingWord, room), 'warn');
 
-/** A running node's fault shrinks to a mark before the row beside it is cut. */
-function lowerWordOf({ presence, trouble, isLeader }: Card, row: CardRow | undefined, room: number): Span | null {
+/** A running node's fault shrinks to a short word, and then to a mark, before the row beside it is cut. */
+function lowerWordOf(card: Card, row: CardRow | undefined, room: number): Span | null {
+  const { presence, trouble, isLeader } = card;
   if (presence !== 'up') return presence === 'dead' && isLeader ? span('was leader', 'dim') : null;
   if (trouble === null || row?.type !== 'text') return trouble && span(truncate(trouble.text, room), trouble.look);
   const label = row.spans[0]?.decides === undefined ? widthOf(row.label) + 1 : 2;
-  return label + spansWidth(row.spans) + 2 + widthOf(trouble.text) <= room ? trouble : span('!', trouble.look);
+  const rest = room - label - spansWidth(row.spans) - 2;
+  return troubleWords(card).find(({ text }) => widthOf(text) <= rest) ?? span('!', trouble.look);
 }
 
 /** The first of the rows, and behind it those that fit whole. A meter may do without its label. */
@@ -163,44 +189,66 @@ function fittingRows({ rows, summary, fittedRows }: Card, width: number, count: 
 }
 
 /** Draws a card without a frame: its name, and as much of its state as fits. A dead node is red throughout. */
-function paintLine(grid: Grid, card: Card, place: CardPlace, { isSelected, values }: CardContext): void {
+function paintLine(grid: Grid, card: Card, place: CardPlace, { isSelected, isInTitle, values }: CardContext): void {
   const { x, y, width, form, nameWidth } = place;
   const isDead = card.presence === 'dead';
   if (isSelected) grid.put(x, y, '›', isDead ? 'bad' : 'bold');
   grid.put(x + 1, y, card.name, isSelected ? (isDead ? 'badChip' : 'inverse') : isDead ? 'bad' : 'bold');
   const room = width - nameWidth - (form === 'line' && (card.lines ?? card.fittedRows) === undefined ? 3 : 2);
-  const spans = lineSpans(card, form, room, values);
-  // A decided value that fills its cell has its tick in the gap behind the name.
-  if (spans[0]?.decides !== undefined) grid.put(x + nameWidth + 1, y, '✓', 'dim');
+  const isTicked = isInTitle && form === 'cell';
+  const spans = isTicked ? tickedCell(card, room, values) : lineSpans(card, form, room, values);
+  // The tick of a decided value stands in the gap behind the name, if the value or a fault fills the cell.
+  const isTickLeftOut = isTicked && card.presence === 'up' && !spans.some(({ text }) => text === tick.text);
+  if (spans[0]?.decides !== undefined || isTickLeftOut) grid.put(x + nameWidth + 1, y, '✓', 'dim');
   grid.putSpans(x + nameWidth + 2, y, spans, room, isDead ? 'bad' : null);
 }
 
-/** The longest text that fits whole. The word for a fault shrinks to a mark before a fact is left out, or who leads. */
-function lineSpans(card: Card, form: CardPlace['form'], room: number, values: ValuesInSight): readonly Span[] {
+type Spans = readonly Span[];
+
+const tick = span('✓', 'dim');
+
+const headed = (first: Span | null, spans: Spans): Spans => (first === null ? spans : [first, span(' '), ...spans]);
+
+/** What is wrong with the node, in its usual words and in a short one. Empty if nothing is. */
+const troubleWords = ({ trouble }: Card): Spans =>
+  trouble === null ? [] : [trouble, span(trouble.short ?? trouble.text, trouble.look)];
+
+/** The last resort, where not even a short word has room. */
+function troubleMark({ presence, trouble, isCulprit }: Card): Span | null {
+  if (presence !== 'up') return span(presenceMarks[presence], trouble?.look);
+  return trouble && span('!', isCulprit ? 'bad' : 'warn');
+}
+
+/** A cell whose decided value stands in the title of its strip. It repeats the value only if its state leaves the room. */
+function tickedCell(card: Card, room: number, values: ValuesInSight): Spans {
+  const pending = pendingSpan(card, room);
+  if (pending !== null) return [pending];
+  const value = values.fit([card.brief], Number.POSITIVE_INFINITY);
+  const ticked = [tick, ...value];
+  const tickAlone = [span('✓', 'good')];
+  const words = troubleWords(card);
+  const withWords = [ticked, tickAlone].flatMap((known) => words.map((word) => headed(word, known)));
+  const texts = words.length === 0 ? [ticked, value, tickAlone] : [...withWords, ...words.map((word) => [word])];
+  return texts.find((spans) => spansWidth(spans) <= room) ?? headed(troubleMark(card), [tick]);
+}
+
+/**
+ * The longest text that fits whole. A node's role, and that it is not up, are words to the last. A running node's fault
+ * shrinks to a short word, and then to a mark, before a fact is left out.
+ */
+function lineSpans(card: Card, form: CardPlace['form'], room: number, values: ValuesInSight): Spans {
   const { presence, trouble, standing, lines, brief } = card;
   const isUp = presence === 'up';
   const lead = isUp && card.isLeader ? standing : null;
-  const head = lead ?? trouble;
-  const mark = isUp
-    ? trouble === null
-      ? null
-      : span('!', card.isCulprit ? 'bad' : 'warn')
-    : span(presenceMarks[presence], trouble?.look);
-  const headed = (first: Span | null, spans: readonly Span[]): readonly Span[] =>
-    first === null ? spans : [first, span(' '), ...spans];
-  const fits = (spans: readonly Span[]): boolean => spansWidth(spans) <= room;
-  const whole = (spans: readonly Span[]): readonly Span[] => values.fit(spans, Number.POSITIVE_INFINITY);
+  const mark = troubleMark(card);
+  const fits = (spans: Spans): boolean => spansWidth(spans) <= room;
+  const whole = (spans: Spans): Spans => values.fit(spans, Number.POSITIVE_INFINITY);
   const pending = pendingSpan(card, room);
   if (pending !== null) {
     const texts = [...(lines ?? []).map(whole), wholeRowSpans(card.summary, room, values), whole([brief])];
     return texts.map((spans) => headed(pending, spans)).find(fits) ?? [pending];
   }
-  if (form === 'line' && lines !== undefined) {
-    const texts = [trouble, mark].flatMap((fault) => lines.map((spans) => headed(lead, headed(fault, whole(spans)))));
-    const text = texts.find(fits) ?? fitted(headed(lead ?? mark, lines.at(-1) ?? []), room, values);
-    const withStanding = isUp && standing !== null && !card.isLeader ? [...text, span(' '), standing] : text;
-    return fits(withStanding) ? withStanding : text;
-  }
+  if (form === 'line' && lines !== undefined) return factsLine(card, room, values);
   const summary = wholeRowSpans(card.summary, room, values);
   const isDecision = brief.decides !== undefined;
   if (form === 'line' && card.fittedRows !== undefined) {
@@ -210,45 +258,70 @@ function lineSpans(card: Card, form: CardPlace['form'], room: number, values: Va
     const [row] = start === undefined ? [] : card.fittedRows(room - spansWidth(start), 1);
     if (start !== undefined && row?.type === 'text' && fits([...start, ...row.spans])) return [...start, ...row.spans];
   }
-  if (head === null) {
+  const briefs = [...(isDecision ? [[tick, ...whole([brief])]] : []), whole([brief])];
+  if (lead === null && trouble === null) {
     if (fits(summary)) return summary;
-    if (form === 'line' && (card.splitSummary === undefined || room >= cutSummaryWidthMin))
-      return rowSpans(card.summary, 0, room, values);
-    const ticked = [span('✓', 'dim'), ...whole([brief])];
-    if (isDecision && fits(ticked)) return ticked;
-  } else {
-    const marked = isDecision && mark !== null ? [headed(mark, whole([brief])), [mark, ...whole([brief])]] : [];
-    const bare = !isUp || lead !== null ? [[head]] : isDecision ? [whole([brief])] : [];
-    const faults = lead === null ? [null] : [trouble, mark];
-    const texts = faults.flatMap((fault) =>
-      [summary, whole([brief])].map((spans) => headed(head, headed(fault, spans))),
-    );
-    const fitting = [...texts, ...marked, ...bare].find(fits);
-    if (fitting !== undefined) return fitting;
+    if (form === 'line' && card.splitSummary === undefined) return rowSpans(card.summary, 0, room, values);
+    return briefs.find(fits) ?? values.fit([brief], room);
   }
-  return values.fit([...(mark === null ? [] : [mark]), ...(isUp ? [brief] : [])], room);
+  const words = troubleWords(card);
+  const faults = lead === null ? words : [...words, mark];
+  const withFacts = faults.flatMap((fault) => [summary, ...briefs].map((spans) => headed(lead, headed(fault, spans))));
+  const marked = isDecision && mark !== null ? [headed(mark, whole([brief])), [mark, ...whole([brief])]] : [];
+  const alone = (lead === null ? words : [lead]).map((word) => [word]);
+  // A decision comes before a running node's fault, and a wrong one before any word.
+  const isDecisionFirst = isDecision && (isUp || values.isInConflict(brief));
+  const lastTexts = isDecisionFirst ? [...marked, whole([brief])] : alone;
+  const cut = [...(mark === null ? [] : [mark]), ...(isUp || isDecisionFirst ? [brief] : [])];
+  return [...withFacts, ...lastTexts].find(fits) ?? values.fit(cut, room);
+}
+
+/** The line of a card that has `lines`. Its ballots yield before its value is cut. */
+function factsLine(card: Card, room: number, values: ValuesInSight): Spans {
+  const { standing, lines = [], lineWithoutValue, brief } = card;
+  const isUp = card.presence === 'up';
+  const role = isUp && (card.isLeader || card.isStandingRole === true) ? standing : null;
+  const faults = isUp ? [...troubleWords(card), troubleMark(card)] : [card.trouble];
+  const fits = (spans: Spans): boolean => spansWidth(spans) <= room;
+  const firstWhole = (texts: readonly Spans[]): Spans | undefined => {
+    const wholeTexts = texts.map((spans) => values.fit(spans, Number.POSITIVE_INFINITY));
+    return faults.flatMap((fault) => wholeTexts.map((spans) => headed(role, headed(fault, spans)))).find(fits);
+  };
+  const shortest = lines.at(-1) ?? [];
+  const valuesAlone = shortest.flatMap((each) => {
+    if (each.decides !== undefined) return [[tick, each]];
+    return each.isValue === true && each.isGivenUp !== true ? [[brief.isValue === true ? brief : each]] : [];
+  });
+  const text =
+    firstWhole(lines) ??
+    firstWhole(valuesAlone.slice(-1)) ??
+    firstWhole(lineWithoutValue === undefined ? [] : [lineWithoutValue]) ??
+    fitted(headed(role, headed(faults.at(-1) ?? null, shortest)), room, values);
+  const withStanding = isUp && role === null && standing !== null ? [...text, span(' '), standing] : text;
+  return fits(withStanding) ? withStanding : text;
 }
 
 /** Holds a field such as `promised 13`, and the number of the others. */
 const fittedWidthMin = 15;
 
-/** Holds a word of a request, and one of its result. */
-const cutSummaryWidthMin = 18;
-
 const presenceMarks = { paused: 'z', dead: '✕', absent: '?' } as const;
 
-/** A row in `width` columns. Before a value is cut, its label gives up its alignment, and "decided" becomes a tick. */
+/** A row in `width` columns. Before a value is cut, its label gives up its alignment, becomes a mark, or goes. */
 function rowSpans(row: CardRow, labelWidth: number, width: number, values: ValuesInSight): readonly Span[] {
   const labelOf = (columns: number): Span => span(row.label === '' ? '' : `${alignLeft(row.label, columns)} `, 'dim');
   const aligned = labelOf(Math.max(labelWidth, widthOf(row.label)));
   const room = width - widthOf(aligned.text);
   if (row.type !== 'text') return [aligned, ...(row.type === 'meter' ? meter(row, room) : bar(row, room))];
-  const tick = row.spans[0]?.decides === undefined ? [] : [span('✓ ', 'dim')];
+  const mark = row.spans[0]?.decides === undefined ? row.mark : '✓';
+  const marks = mark === undefined ? [] : [span(`${mark} `, 'dim')];
   const bare = labelOf(widthOf(row.label));
-  const label = [aligned, bare, ...tick].find((each) => spansWidth([each, ...row.spans]) <= width) ?? tick[0] ?? bare;
-  // Several values need their room more than a label.
+  const label = [aligned, bare, ...marks].find((each) => spansWidth([each, ...row.spans]) <= width) ?? marks[0] ?? bare;
+  // Several values need their room more than a label, and so does one that is whole without it.
   const hasSeveral = row.spans.filter(({ isValue }) => isValue).length > 1;
-  const isLabelled = width - widthOf(label.text) >= Math.min(hasSeveral ? width : valueWidthMin, spansWidth(row.spans));
+  const needed = spansWidth(row.spans.filter(({ isValue, isKept }) => isValue || isKept));
+  const isWholeAlone = row.spans.some(({ isValue }) => isValue) && needed <= width;
+  const least = hasSeveral ? width : Math.max(valueWidthMin, isWholeAlone ? needed : 0);
+  const isLabelled = width - widthOf(label.text) >= Math.min(least, spansWidth(row.spans));
   return fitted(isLabelled ? [label, ...row.spans] : row.spans, width, values);
 }
 

@@ -4,7 +4,7 @@ import { printable } from '../../views/words/printable.js';
 import { alignLeft, truncate, widthOf } from '../terminal/width.js';
 import type { Arrangement } from './arrange.js';
 import type { Grid } from './grid.js';
-import type { LogPlace } from './log-place.js';
+import { cellsMin, type LogPlace } from './log-place.js';
 import { type Card, type CellLog, decisionSpan, type LogCell, type Span, span, valueSpan } from './model.js';
 import { staleLook } from './paint-cards.js';
 import { evenShare, type ValuesInSight } from './values.js';
@@ -22,8 +22,6 @@ export type LogWindow = {
 const narrowWidth = 6;
 /** Cells of one width are never fewer than this. */
 const evenCellsMin = 6;
-/** Older cells make room for whole values, as long as this many stay in sight. */
-const cellsMin = 3;
 const cellWidthMax = 30;
 const cellsMax = 48;
 /** A value counts as no longer than this when the cells are counted. */

@@ -160,8 +160,9 @@ function paintLabel(grid: Grid, route: Route, scene: NetworkScene, isLit: boolea
   const isLeft = wire.column === 'left';
   const mouth = mouthX(wire, arrangement.networkX);
   const inward = isLeft ? -1 : 1;
-  const sharesRow = wall === null && isSending && y === wire.y;
-  const length = Math.abs(wire.portX - mouth) + 1 - (sharesRow || wall !== null ? 1 : 0);
+  // The wire's end belongs to a sender's dot. It also keeps the label apart from a card that has no frame.
+  const isEndKept = wall !== null || (isSending && y === wire.y) || wire.rows.length === 1;
+  const length = Math.abs(wire.portX - mouth) + (isEndKept ? 0 : 1);
   const cards = picture.groups.flatMap((group) => group.cards);
   const room = length - 1 - labelPadding;
   const { text, below } = labelText(route, room, {

@@ -1,7 +1,6 @@
 /** Draws the picture: titles, cards, the cells of the log, the network and the caption. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { widthOf } from '../terminal/width.js';
-import type { Arrangement } from './arrange.js';
+import type { Arrangement, Title } from './arrange.js';
 import { Grid, spansWidth } from './grid.js';
 import { type Card, type Picture, type Span, span, valueSpan } from './model.js';
 import type { Network } from './network.js';
@@ -9,6 +8,7 @@ import { paintCard } from './paint-cards.js';
 import { logValues, logWindow, paintLog } from './paint-log.js';
 import { paintNetwork } from './paint-network.js';
 import { routesOf } from './routes.js';
+import { paintTitle, sharedValueOf } from './strips.js';
 import { ValuesInSight } from './values.js';
 
 export type Selection = {
@@ -18,7 +18,7 @@ export type Selection = {
 };
 
 export function paintPicture(picture: Picture, arrangement: Arrangement, network: Network, selection: Selection): Grid {
-  const { width, height, titles, captionY, ruleY } = arrangement;
+  const { width, height, networkX, titles, captionY, ruleY } = arrangement;
   const grid = new Grid(width, height);
   const cards = picture.groups.flatMap((group) => group.cards);
   const selectedKey = selection.message?.key ?? null;
@@ -31,19 +31,24 @@ export function paintPicture(picture: Picture, arrangement: Arrangement, network
     ...(picture.otherDecisions ?? []),
     ...routes.map(({ label }) => valueSpan(label.detail)),
   ]);
-  for (const { text, x, y } of titles) grid.put(x, y, text, 'dim');
+  const titleEnds = new Map<Title, number>();
   for (const group of picture.groups) {
+    const value = sharedValueOf(group, arrangement);
+    for (const title of titles)
+      if (title.groupTitle === group.title) titleEnds.set(title, paintTitle(grid, title, { value, networkX, values }));
     const role = group.title.toLowerCase().replace(/s$/, '');
     for (const card of group.cards) {
       const place = arrangement.cards.get(card.node);
-      if (place !== undefined) paintCard(grid, card, place, { role, isSelected: card.node === selection.node, values });
+      const isInTitle = card.brief.decides !== undefined && card.brief.text === value?.text;
+      if (place !== undefined)
+        paintCard(grid, card, place, { role, isSelected: card.node === selection.node, isInTitle, values });
     }
   }
   if (log !== null) paintLog(grid, log, cards, arrangement, values);
   paintNetwork(grid, { picture, arrangement, network, routes, values, selectedKey });
 
   const isTopRowFree = [...arrangement.cards.values()].every(({ y }) => y > 0);
-  if (isTopRowFree) paintEarlierDecisions(grid, picture.earlierDecisions ?? [], arrangement, values);
+  if (isTopRowFree) paintEarlierDecisions(grid, picture.earlierDecisions ?? [], { titleEnds, networkX, values });
   const captions = withLegend(picture.captions, log?.log.legend ?? []);
   const caption = captions.find((spans) => spansWidth(spans) <= width - 2) ?? captions.at(-1);
   if (ruleY !== null) grid.putSpans(1, ruleY, [span(`✕ ${picture.brokenRule}`, 'bad')], width - 2);
@@ -72,23 +77,25 @@ const spansOf = ({ rows, summary, brief, footnote = [] }: Card): readonly Span[]
 
 const earlierWidthMax = 14;
 
+type TopRow = {
+  readonly titleEnds: ReadonlyMap<Title, number>;
+  readonly networkX: number;
+  readonly values: ValuesInSight;
+};
+
 /** The newest decisions that fit between the titles of the two columns. */
-function paintEarlierDecisions(
-  grid: Grid,
-  decisions: readonly Span[],
-  { titles, networkX, width }: Arrangement,
-  values: ValuesInSight,
-): void {
-  const top = titles.filter(({ y }) => y === 0);
-  const left = Math.max(0, ...top.map(({ x, text }) => (x < networkX ? x + widthOf(text) : 0))) + 2;
-  const room = Math.min(width, ...top.map(({ x }) => (x > networkX ? x : width))) - 2 - left;
+function paintEarlierDecisions(grid: Grid, decisions: readonly Span[], { titleEnds, networkX, values }: TopRow): void {
+  const top = [...titleEnds].filter(([{ y }]) => y === 0);
+  const left = Math.max(0, ...top.map(([{ x }, end]) => (x < networkX ? end : 0))) + 2;
+  const room = Math.min(grid.width, ...top.map(([{ x }]) => (x > networkX ? x : grid.width))) - 2 - left;
   const shown = decisions.map((each) => values.fit([each], earlierWidthMax));
-  for (let first = 0; first < shown.length; first++) {
-    const list = shown.slice(first).flatMap((spans, index) => (index === 0 ? spans : [span(' · ', 'dim'), ...spans]));
-    const spans = [span(first === 0 ? 'decided before: ' : 'decided before: … ', 'dim'), ...list];
-    const spare = room - spansWidth(spans);
-    if (spare < 0) continue;
-    grid.putSpans(Math.max(left, Math.min(left + spare, networkX - (spansWidth(spans) >> 1))), 0, spans, room);
-    return;
-  }
+  for (const label of ['decided before: ', 'before: '])
+    for (let first = 0; first < shown.length; first++) {
+      const list = shown.slice(first).flatMap((spans, index) => (index === 0 ? spans : [span(' · ', 'dim'), ...spans]));
+      const spans = [span(first === 0 ? label : `${label}… `, 'dim'), ...list];
+      const spare = room - spansWidth(spans);
+      if (spare < 0) continue;
+      grid.putSpans(Math.max(left, Math.min(left + spare, networkX - (spansWidth(spans) >> 1))), 0, spans, room);
+      return;
+    }
 }

@@ -12,7 +12,7 @@ export function proposalRow(own: string | null, proposed: readonly Span[] | null
   return {
     type: 'text',
     label: 'value',
-    spans: isForced ? [valueSpan(own, 'dim'), span(' → '), ...proposed] : proposed,
+    spans: isForced ? [{ ...valueSpan(own, 'dim'), isGivenUp: true }, span(' → '), ...proposed] : proposed,
   };
 }
 
@@ -37,6 +37,7 @@ export function proposerCard(facts: ProposerFacts): CardContent {
   const known = decided === null ? [] : [span(' ✓', 'dim'), decided];
   // On a line, a proposer that has decided its own value need not say it twice.
   const isSaid = value.every(({ text }) => text === decided?.text);
+  const withoutProposal = decided === null ? textRow('', span('no value', 'dim')) : textRow('decided', decided);
   return {
     tag: ballot,
     rows: [
@@ -44,7 +45,7 @@ export function proposerCard(facts: ProposerFacts): CardContent {
       ...meters.map((each) => (each === awaited || each.type !== 'meter' ? each : minor({ ...each, needed: 0 }))),
       ...(last === null ? [] : [last]),
     ],
-    summary: value.length > 1 ? textRow('', ...value) : (proposal ?? textRow('', span('no value', 'dim'))),
+    summary: value.length > 1 ? textRow('', ...value) : (proposal ?? withoutProposal),
     ...(awaited === undefined ? {} : { aside: awaited }),
     lines: [[ballot === '' ? nothing : span(ballot), ...(isSaid ? [] : [span(' '), ...value]), ...known]],
     brief: decided ?? (ballot === '' ? nothing : span(ballot, 'accent')),

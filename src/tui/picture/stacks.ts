@@ -3,9 +3,7 @@
  * then clients and learners shrink to lines and cells, and only then do the other cards lose rows and frames.
  */
 import { widthOf } from '../terminal/width.js';
-import type { Card, CardGroup, PictureColumn, Picture } from './model.js';
-
-export type CardForm = 'framed' | 'line' | 'cell';
+import type { Card, CardForm, CardGroup, PictureColumn, Picture } from './model.js';
 
 /** Cards of one group that stand above each other. */
 export type Stack = {

@@ -50,6 +50,9 @@ export class ValuesInSight {
     const kept = marked.slice(0, marked.findLastIndex((each) => each.isValue || each === conflictMark) + 1);
     const widths = kept.filter(({ isValue }) => isValue).map((each) => spansWidth([each]));
     if (widths.length === 0) return marked;
+    const givenUpRoom = room - spansWidth(kept.filter(({ isGivenUp }) => !isGivenUp));
+    if (givenUpRoom >= valueWidthMin)
+      return kept.map((each) => (each.isGivenUp ? { ...each, text: this.cut(each.text, givenUpRoom) } : each));
     const widthMax = evenShare(widths, room - spansWidth(kept.filter(({ isValue }) => !isValue)));
     return kept.map((each) => (each.isValue ? { ...each, text: this.cut(each.text, widthMax) } : each));
   }

@@ -221,6 +221,14 @@ export function linkFaultTexts(node: NodeView, facts: RunFacts, namesSide = true
   return [...cuts, ...new Set(others)];
 }
 
+/** One word for the node's links that lose messages; undefined if none does. */
+export function lossWord(node: NodeView, facts: RunFacts): 'cut' | 'loss' | undefined {
+  const faults = listNetworkFaults(networkFaultSettings(facts)).filter((fault) => affectsNode(fault, node));
+  const losses = faults.filter((fault) => fault.type === 'links').filter(({ effect }) => effect.kind === 'loss');
+  if (losses.length === 0) return undefined;
+  return losses.some(isLinkCut) ? 'cut' : 'loss';
+}
+
 const partitionSideText = (groups: readonly (readonly NodeView['node'][])[], { node }: NodeView): string =>
   `side ${groups.findIndex((group) => group.includes(node)) + 1} of ${groups.length}`;
 

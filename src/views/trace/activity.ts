@@ -10,6 +10,8 @@ import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';
 import { News, type NewsCluster, type NewsNode, type NewsRules } from './news.js';
 import { NodeProgress } from './node-progress.js';
+import type { LogClientView } from './node-view.js';
+import { ValueWidths } from './value-widths.js';
 
 /** Numbers of messages of one node, including heartbeats. */
 type MessageCounts = {
@@ -21,7 +23,7 @@ type MessageCounts = {
 type Cluster = Omit<NewsCluster, 'nodes'> & {
   readonly protocol: Protocol;
   readonly preset: Preset | null;
-  readonly nodes: ReadonlyMap<NodeId, MessageCounts & NewsNode>;
+  readonly nodes: ReadonlyMap<NodeId, MessageCounts & NewsNode & { readonly client: LogClientView | null }>;
 };
 
 type Sample = { readonly atMs: number; readonly counts: ReadonlyMap<NodeId, MessageCounts> };
@@ -35,6 +37,7 @@ const sendsTo = (record: TraceRecord, node: NodeId): boolean =>
 export class Activity {
   readonly decrees = new DecreeHistory();
   readonly news = new News();
+  readonly valueWidths = new ValueWidths();
   private readonly wire = new FlightsFold();
   private readonly progress = new Map<NodeId, NodeProgress>();
   /** For each node with a slow disk: the time of its newest record, and of the first message to it since then. */
@@ -56,12 +59,20 @@ export class Activity {
       this.decrees.fold(record, preset.configuration);
     if (record.kind === 'step' || record.kind === 'facts')
       getOrAdd(this.progress, record.node, () => new NodeProgress()).fold(record);
+    this.#foldValueWidths(record, nodes);
     this.#foldSilence(record);
     if (this.newer !== null && record.atMs < this.newer.atMs + sampleSpacingMs) return;
     const counts = new Map<NodeId, MessageCounts>();
     for (const [node, { receivedMessages, sentMessages, lostMessages }] of nodes)
       counts.set(node, { receivedMessages, sentMessages, lostMessages });
     [this.older, this.newer] = [this.newer, { atMs: record.atMs, counts }];
+  }
+
+  #foldValueWidths(record: TraceRecord, nodes: Cluster['nodes']): void {
+    if (record.kind === 'run') this.valueWidths.foldPlans(record.preset.clients);
+    if (record.kind !== 'step') return;
+    const client = nodes.get(record.node)?.client;
+    this.valueWidths.foldStep(record, client?.workload?.type === 'load' || client?.isAfterLoad === true);
   }
 
   #foldSilence(record: TraceRecord): void {

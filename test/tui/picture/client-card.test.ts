@@ -24,19 +24,20 @@ test("a client's card pairs its last request with its own answer, not with a lat
   expect(cards.find(({ node }) => node === client)?.brief.text).toBe('(none)');
 });
 
-test("at 160 columns, a bank's refusal is whole, and hidden accounts do not read as a sum", async () => {
+test("a bank's refusal is whole, and hidden accounts do not read as a sum", async () => {
   const lanes = '[[open alice, open bob, deposit alice 70, deposit bob 30, transfer alice bob 99]]';
   const overrides = [`clients=[{lanes: ${lanes}}]`, 'faults=[]', 'loss=0'];
   const facts = factsOf(feedOf(await recordsOf('bank', { untilMs: 20_000, overrides })));
-  const text = textOf(paintedOf(facts, 158, 22));
-  expect(text).toMatch(/│ got no: alice has +│.*\n╰ only 70 ─+╯/);
+  expect(textOf(paintedOf(facts, 158, 22))).toContain('got no: alice has only 70');
+  const text = textOf(paintedOf(facts, 70, 22));
+  expect(text).toMatch(/│ got no: alice.*│.*\n╰ .*only 70 ─*╯/);
   expect(text).toContain('alice=70 bob=30, …');
-  expect(textOf(paintedOf(facts, 200, 22))).toMatch(/bob=30, 1 more/);
+  expect(textOf(paintedOf(facts, 78, 22))).toMatch(/bob=30, 1 more/);
 });
 
 test.each([
-  ['skip-slot', 1_000, /│ message 1…0 │.*\n╰ waits ─+╯/],
-  ['skip-slot', 40_000, /│ message 4…0 │.*\n╰ → message \d ╯/],
+  ['skip-slot', 1_000, /│ message 1 of cl…0 │.*\n╰ waits ─+╯/],
+  ['skip-slot', 40_000, /│ message 4 of cl…0 │.*\n╰ → message \d ─+╯/],
   ['multiple-clients-multiple-requests', 20_000, / c5 message \d+ /],
 ])('in %s after %i ms, a small card has at most one long value in a row', async (preset, untilMs, card) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs })));

@@ -25,12 +25,19 @@ const plainVerbs: { readonly [Type in Message['type']]?: string } = {
   'acceptor-probe': 'probe',
 };
 
+/** A long name that a narrow wire has no room for. */
+const shortVerbs: typeof plainVerbs = {
+  'snapshot-request': 'snapshot?',
+  'bootstrap-probe': 'probe',
+  'bootstrap-empty': 'empty',
+};
+
 /** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut or left out. */
 function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: boolean): readonly string[] {
   return readMessages(painted).flatMap(({ label, words, reached }) => {
     const verbs = messages
       .filter(({ to }) => reached.length === 0 || reached.includes(nodeLabelIn(facts, to)))
-      .map(({ message: { type } }) => plainVerbs[type] ?? messageName(type));
+      .flatMap(({ message: { type } }) => [plainVerbs[type] ?? messageName(type), shortVerbs[type]]);
     const [verb = ''] = words
       .replace(/×\d+|\+\d+|\bheld\b/g, '')
       .trim()

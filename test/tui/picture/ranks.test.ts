@@ -30,6 +30,14 @@ function cardText({ rows, arrangement }: Painted, node: NodeId): string {
     .join('\n');
 }
 
+/** The value that a tick in a cell stands for. */
+function titleValue(painted: Painted, node: NodeId): string {
+  const { form, wire } = painted.arrangement.cards.get(node) ?? expect.fail(`node ${node} has no card`);
+  if (form !== 'cell' || !cardText(painted, node).includes('✓')) return '';
+  const title = wire.column === 'left' ? /CLIENTS[a-z ]* ✓( \S+(?: \S+)*)/ : /LEARNERS[a-z ]* ✓( .*)/;
+  return title.exec(textOf(painted))?.[1] ?? '';
+}
+
 type Fact = readonly [name: string, pattern: string];
 
 const literal = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
@@ -59,7 +67,7 @@ function proposerValues({ node, ballot }: NodeView, decree: number, records: rea
 function* factsAbout(node: NodeView, facts: RunFacts, records: readonly TraceRecord[]): Iterable<Fact> {
   const { roles, processState, ballot, promisedBallot, acceptedProposal: vote, decidedProposal } = node;
   const isUp = processState === 'up';
-  if (processState === 'killed') yield ['dead', 'killed|✕'];
+  if (processState === 'killed') yield ['dead', 'killed|dead'];
   // A replica with a ballot of its own shows that, and promises it to itself.
   const hasOwnBallot = node.replica?.state === 'scouting' || node.replica?.state === 'leading';
   if (promisedBallot !== null && !hasOwnBallot && (roles.includes('acceptor') || roles.includes('replica')))
@@ -84,7 +92,7 @@ function* factsAbout(node: NodeView, facts: RunFacts, records: readonly TraceRec
 /** From 80x24 on no card lacks such a fact, whatever else is shown. `seen` collects the kinds that were looked for. */
 function lacks(painted: Painted, facts: RunFacts, records: readonly TraceRecord[], seen = new Set<string>()): string[] {
   return nodesOf(facts).flatMap((node) => {
-    const text = cardText(painted, node.node).replace(node.label, '');
+    const text = cardText(painted, node.node).replace(node.label, '') + titleValue(painted, node.node);
     return [...factsAbout(node, facts, records)].flatMap(([name, pattern]) => {
       seen.add(name);
       return new RegExp(pattern).test(text) ? [] : [`${node.label} lacks its ${name}`];

@@ -115,7 +115,7 @@ test.each([
   ['run', twelve, 1],
   ['run3', twelve, 1],
   ['replicas', `put k ${twelve}`, 3],
-])('at 120 columns, the cards of %s show %j whole', async (preset, value, cardCount) => {
+])('at 120 columns, the nodes of %s show %j whole', async (preset, value, cardCount) => {
   const request =
     preset === 'replicas'
       ? ({ type: 'propose', value, proposer: null, client: null } as const)
@@ -124,9 +124,11 @@ test.each([
   for (const height of [14, 23, 40]) {
     const { picture, arrangement, rows } = paintedOf(facts, 118, height) ?? expect.fail('it does not fit');
     const cards = picture.groups.filter(({ title }) => /LEARNERS|REPLICAS/.test(title)).flatMap((group) => group.cards);
-    const whole = cards.filter(({ node }) => {
+    const whole = cards.filter(({ node, name }) => {
       const { x = 0, y = 0, width = 0, height = 0 } = arrangement.cards.get(node) ?? {};
-      return rows.slice(y, y + height).some((row) => row.slice(x, x + width).includes(` ${value} `));
+      const card = rows.slice(y, y + height).map((row) => row.slice(x, x + width));
+      const cells = rows.filter((row) => row.startsWith(` ${name} `));
+      return [...card, ...cells].some((row) => row.includes(` ${value} `));
     });
     expect(whole, rows.join('\n')).toHaveLength(cardCount);
   }

@@ -4,7 +4,7 @@ import { labelOf } from '../../../src/paxos/configuration.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { CardPlace } from '../../../src/tui/picture/arrange.js';
-import { type Figure, type Frame, rule } from './reading.js';
+import { columnsOf, type Figure, type Frame, rule } from './reading.js';
 
 export const decidedKind = 'card: decided value';
 
@@ -23,12 +23,22 @@ export function decidedFigures(
     if (rows.length === 0) return [];
     const row = rows.findLast((each) => /✓|decided/.test(each)) ?? rows.join('\n');
     if (row.includes(value)) return { kind: decidedKind, shown: value, expected: value, source: row };
+    const place = cardPlaces?.get(node);
+    if (isTickedInTitle(pane, place, value)) return rule(decidedKind, row, true, value);
+    // A value that is too long for the title is cut there.
+    if (isTickedInTitle(pane, place, ''))
+      return rule(
+        decidedKind,
+        row,
+        pane.some((each) => /[A-Z] ✓ .*…/.test(each)),
+        value,
+      );
     return rule(decidedKind, row, row.includes('…') && !faultLabel.test(row), value);
   });
 }
 
 /** What each node has decided in the newest decree, since its process last changed. */
-function decisionsIn(sorted: readonly TraceRecord[]): ReadonlyMap<NodeId, string> {
+export function decisionsIn(sorted: readonly TraceRecord[]): ReadonlyMap<NodeId, string> {
   const decisions = new Map<NodeId, string>();
   let decree = 0;
   for (const record of sorted) {
@@ -50,7 +60,18 @@ export function cardAt(pane: readonly string[], place: CardPlace | undefined): r
   if (place === undefined) return [];
   const { x, y, width, height } = place;
   const top = pane.findIndex((row) => row.startsWith('╭')) + 1 + y;
-  return pane.slice(top, top + height).map((row) => row.slice(x + 1, x + 1 + width));
+  return pane.slice(top, top + height).map((row) =>
+    columnsOf(row)
+      .slice(x + 1, x + 1 + width)
+      .join(''),
+  );
+}
+
+/** Whether a cell has a tick, and the title of its strip the value. */
+export function isTickedInTitle(pane: readonly string[], place: CardPlace | undefined, value: string): boolean {
+  if (place?.form !== 'cell' || !cardAt(pane, place).join().includes('✓')) return false;
+  const title = place.wire.column === 'left' ? 'CLIENTS' : 'LEARNERS';
+  return pane.some((row) => row.split(title)[1]?.replace(' reach all sides', '').startsWith(` ✓ ${value}`) === true);
 }
 
 /** A node's role and state, and then what it knows: in the list, or above its column. Empty if it is out of sight. */

@@ -17,6 +17,10 @@ export type Frame = {
   readonly atMs: number;
 };
 
+/** A text column by column. The second column of a wide letter is empty. */
+export const columnsOf = (text: string): readonly string[] =>
+  [...text].flatMap((letter) => (/[\u3000-\u9fff]/.test(letter) ? [letter, ''] : [letter]));
+
 export type Figure = {
   readonly kind: string;
   readonly shown: string;

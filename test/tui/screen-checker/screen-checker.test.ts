@@ -9,22 +9,26 @@ import { figureKinds, figuresOf, textOfNode } from './figures.js';
 import { nodeRowFigures } from './node-rows.js';
 import type { Figure, Frame } from './reading.js';
 import { shownDecreeFigures } from './shown-decree.js';
-import { visit } from './user.js';
+import { type Habits, type Look, visit } from './user.js';
+import { wholeFigures } from './whole.js';
 
 const isWrong = ({ shown, expected }: Figure): boolean => shown !== expected;
 
 /** Checks every frame of one user. `provenKinds` gains each kind of figure that was compared, and whose forgery failed. */
-async function check(seed: number, provenKinds: Set<string>): Promise<void> {
-  await visit(seed, (frame, deeds) => {
+async function check(seed: number, provenKinds: Set<string>, habits?: Habits): Promise<void> {
+  const look: Look = (frame, deeds) => {
     const figures = figuresOf(frame);
-    const wrong = [...figures, ...nodeRowFigures(frame), ...shownDecreeFigures(frame)].filter(isWrong);
+    const wrong = [...figures, ...nodeRowFigures(frame), ...shownDecreeFigures(frame), ...wholeFigures(frame)].filter(
+      isWrong,
+    );
     expect(wrong, [deeds.join(', '), ...frame.rows, ''].join('\n')).toEqual([]);
     for (const figure of figures) {
       const { kind, source } = figure;
       if (provenKinds.has(kind) || source === '') continue;
       if (figuresOf(forged(frame, figure)).some((each) => each.kind === kind && isWrong(each))) provenKinds.add(kind);
     }
-  });
+  };
+  await visit(seed, look, habits);
 }
 
 /** A figure that is not listed here is forged by changing its last digit. */
@@ -49,15 +53,15 @@ function forged(frame: Frame, { kind, shown, source }: Figure): Frame {
 }
 
 /** Adds a test for each user. The result gives the proven kinds, and first checks the users whose tests `-t` left out. */
-function testUsers(seeds: readonly number[]): () => Promise<ReadonlySet<string>> {
+function testUsers(seeds: readonly number[], habits?: Habits): () => Promise<ReadonlySet<string>> {
   const provenKinds = new Set<string>();
   const uncheckedSeeds = new Set(seeds);
   test.each(seeds)('user %i sees only true figures', (seed) => {
     uncheckedSeeds.delete(seed);
-    return check(seed, provenKinds);
+    return check(seed, provenKinds, habits);
   });
   return async () => {
-    for (const seed of uncheckedSeeds) await check(seed, provenKinds);
+    for (const seed of uncheckedSeeds) await check(seed, provenKinds, habits);
     return provenKinds;
   };
 }
@@ -72,7 +76,7 @@ describe('a few users', () => {
 });
 
 describe('users whose clients die, restart or report late at rare moments', { tags: 'slow' }, () => {
-  testUsers([279, 549, 655, 837, 1_511, 1_959, 1_995]);
+  testUsers([279, 549, 655, 837, 1_511, 1_959, 1_995], { proposesTwice: false });
 });
 
 describe('more users', { tags: 'slow' }, () => {
@@ -95,7 +99,7 @@ describe('the recount shares no code with the program', () => {
       .map(([, path = '']) => path)
       .filter((path) => !/^node:|^\.\/(?:recount|recount-table|reading|figures|chart-figures|decided)\.js$/.test(path));
 
-  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures', 'blocked', 'decided'])(
+  test.each(['recount', 'recount-table', 'reading', 'figures', 'chart-figures', 'blocked', 'decided', 'whole'])(
     'in %s.ts',
     (name) => {
       const source = readFileSync(new URL(`${name}.ts`, import.meta.url), 'utf8');

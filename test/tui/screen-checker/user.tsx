@@ -43,13 +43,22 @@ const sizes = [
 ];
 
 /** `deeds` says what led to the frame. */
-type Look = (frame: Frame, deeds: readonly string[]) => void;
+export type Look = (frame: Frame, deeds: readonly string[]) => void;
 
-export async function visit(seed: number, look: Look): Promise<void> {
+/** Whether some proposals are followed by another at once. Seeds that were chosen for a rare moment would miss it then. */
+export type Habits = { readonly proposesTwice: boolean };
+
+export async function visit(
+  seed: number,
+  look: Look,
+  { proposesTwice }: Habits = { proposesTwice: true },
+): Promise<void> {
   const user = await openUser({ seed, target: turns[seed % turns.length] ?? '', isLive: seed % 2 === 1 }, look);
   const { random, session } = user;
   for (let count = 0; count < actionCount; count++) {
-    await pick(random, session.mayControl ? actions : viewerActions)(user);
+    const action = pick(random, session.mayControl ? actions : viewerActions);
+    await action(user);
+    if (action === propose && proposesTwice && count % 3 === 0) await propose(user);
     await user.wait(pick(random, [0, 3, 30, 150, 600, 1_400, 3_000, 6_000]));
     await changeView(user);
     user.look();
@@ -172,10 +181,19 @@ const onNode =
     return command(user, `${verb} ${labelOf(configuration, pick(user.random, nodes))}`);
   };
 
+/** Each has at most seven columns. */
+const words = ['tea', 'coffee', 'Zürich', 'Grüße', 'no milk', '牛乳', 'みどり'];
+
 export const propose: Action = (user) => {
   const number = user.random.between(40_000, 99_999);
-  const text = pick(user.random, [`put k ${number}`, `put é ${number}`, `get k${number}`]);
-  return user.type('p', ...text, 'enter');
+  const { log, multicast, guests } = user.preset.configuration;
+  const takesCommands = guests !== undefined || (log !== undefined && multicast === undefined);
+  const word = words[number % words.length];
+  // The number keeps the texts apart. The first of each list is as wide as an ordinary one gets.
+  const texts = takesCommands
+    ? [`put k${number % 1_000} ${word}`, `put é ${number}`, `get k${number}`]
+    : [`${word} ${number % 10_000}`, `${number}`, `${word} and more than fits ${number}`];
+  return user.type('p', ...pick(user.random, texts), 'enter');
 };
 
 /** Load makes many records, so it lasts only a moment. */

@@ -3,6 +3,7 @@ import { ballotText } from '../../../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
 import { leaderOfBallot } from '../../../views/trace/slots.js';
 import {
+  arrowRow,
   type CardContent,
   inEdge,
   minor,
@@ -42,7 +43,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const { ballot, proposal, meter } = leadOf(node, 'value', facts);
   const followed = node.ballot === null ? nothing : span(ballotText(node.ballot, facts));
   const follows = ballot === '' ? textRow(standbyLabel(node), followed) : null;
-  const proposes = proposal && textRow('proposes', proposal);
+  const proposes = proposal && arrowRow('proposes', proposal);
   const slot = node.replica?.lastDecidedSlot ?? null;
   const value = slot === null ? null : progressOf(node, facts).entryAt(slot)?.value;
   const batch = value == null ? null : batchText(value, facts);
@@ -57,16 +58,16 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const known = slot === null ? [] : [span(' ✓', 'dim'), decision];
   return {
     standing: leadingStanding(node, facts) ?? span('standby', 'dim'),
+    isStandingRole: true,
     tag: ballot,
     decided: slot === null ? null : decision,
     isLeader: node.isLeader || diedAsLeader(node, facts),
     rows: [work, decided, ...(wait === null || wait === work ? [] : [inEdge('lower', wait)])],
     summary: proposes ?? meter ?? follows ?? decided,
-    lines: [
+    lines:
       follows === null
-        ? [span(ballot), ...(proposal === null ? known : [span(' '), proposal])]
-        : [span(`${follows.label} `, 'dim'), followed],
-    ],
+        ? [[span(ballot), ...(proposal === null ? known : [span(' '), proposal])]]
+        : [[span(`${follows.label} `, 'dim'), followed], [followed]],
     brief: followed,
   };
 }
