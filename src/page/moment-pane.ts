@@ -14,7 +14,7 @@ import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { formatRatio } from '../faults/grammar/fault-grammar.js';
 import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
-import { isAlive, type NodeView } from '../views/trace/node-view.js';
+import { isAlive, type NodeView, processWord } from '../views/trace/node-view.js';
 import { type HeadlineFacts, headlineSpans, outcomeText } from '../tui/picture/headline.js';
 import { lookClasses } from './picture-pane.js';
 import { formatSeconds } from '../views/words/words.js';
@@ -122,8 +122,9 @@ export function showComparison(branches: readonly (readonly [title: string, stor
 }
 
 /** Returns a short note on a node's current fault, such as " cut off", or '' for a healthy node. */
-function problemText({ processState, mustAbstain, lossRatio }: NodeView): string {
-  if (processState !== 'up') return ` ${processState}`;
+function problemText(node: NodeView): string {
+  const { mustAbstain, lossRatio } = node;
+  if (processWord(node) !== 'up') return ` ${processWord(node)}`;
   if (mustAbstain) return ' disk lost';
   return lossRatio === 0 ? '' : lossRatio === 1 ? ' cut off' : ` loses ${formatRatio(lossRatio)}`;
 }

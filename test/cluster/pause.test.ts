@@ -1,5 +1,5 @@
 /** A worker reads datagrams between any two frames of the supervisor, so their order matters. */
-import { expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ClusterPause } from '../../src/cluster/pause.js';
 import { RuntimeSettings } from '../../src/cluster/workers/conditions.js';
 import { Supervisor } from '../../src/cluster/workers/supervisor.js';
@@ -25,7 +25,7 @@ async function createCluster() {
     workerPause.handleFrame(frame);
     states.push(scheduler.isPaused ? 'stands' : workerPause.watcher === null ? 'runs' : 'watches');
   };
-  const journal = { watchArrivals() {}, add: vi.fn(), note() {}, nowMs: () => 0 };
+  const journal = { watchArrivals() {}, add: vi.fn(), note: vi.fn(), nowMs: () => 0, backpressure: { isFull: false } };
   const runtimeSettings = new RuntimeSettings(preset, 'full', journal);
   const supervisor = new Supervisor({ preset, journal, runtimeSettings } as never);
   const worker = {
@@ -33,17 +33,40 @@ async function createCluster() {
     incarnation: 1,
     isUp: true,
     isPaused: false,
+    isNotResponding: false,
     requestedEnd: null,
     send,
     begin() {},
     attachLink: () => true,
   };
   Object.assign(supervisor.workerSlots.get(node) ?? expect.fail('run has a node 1'), { worker });
-  const rollCall = { complete() {} };
-  const pause = new ClusterPause({ preset, journal, supervisor, runtimeSettings, rollCall } as never);
+  const rollCall = { complete() {}, whenAnswered: vi.fn() };
+  const carryOut = vi.fn(async () => ({ ok: true }));
+  const plan = { plannedFaults: () => null, whenDuePerformed() {}, onResumed() {} };
+  const pause = new ClusterPause({
+    preset,
+    journal,
+    supervisor,
+    runtimeSettings,
+    rollCall,
+    carryOut,
+    ...plan,
+  } as never);
   const reconnect = () =>
     supervisor.handleHello({ type: 'hello', node, incarnation: 1, port: 1, disk: '00000000000000aa' }, {} as never);
-  return { pause, runtimeSettings, workerPause, states, reconnect, clock, journal, scheduler };
+  return {
+    pause,
+    runtimeSettings,
+    workerPause,
+    states,
+    reconnect,
+    clock,
+    journal,
+    scheduler,
+    worker,
+    rollCall,
+    carryOut,
+  };
 }
 
 test('after a hold, the clock goes on from the latest time that a node has read', async () => {
@@ -113,4 +136,48 @@ test('a worker that was away when the cluster resumed watches for the message be
   runtimeSettings.changeRunningClock('resumed');
   expect(reconnect()).toBe(true);
   expect([...new Set(states)]).toEqual(['stands', 'watches']);
+});
+
+describe('a worker that never settles', () => {
+  async function createHungCluster() {
+    const cluster = await createCluster();
+    cluster.worker.send = () => {};
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    return cluster;
+  }
+
+  test('holds up a resumption and a kill for less than a second, though steps have queued up', async () => {
+    const { pause, runtimeSettings, carryOut } = await createHungCluster();
+    for (const type of ['pause-cluster', 'step-cluster', 'step-cluster', 'resume-cluster'] as const)
+      void pause.request({ type });
+    void pause.request({ type: 'kill', node: nodeId(1) });
+    await vi.advanceTimersByTimeAsync(900);
+    expect([runtimeSettings.isPausedByUser, carryOut.mock.calls.length]).toEqual([false, 1]);
+  });
+
+  test('is called to the roll, and waited for until it is not responding', async () => {
+    const { pause, worker, rollCall, journal } = await createHungCluster();
+    const onAnswer = vi.fn();
+    void pause.request({ type: 'pause-cluster' }).then(onAnswer);
+    await vi.advanceTimersByTimeAsync(3_000);
+    expect(rollCall.whenAnswered).toHaveBeenCalled();
+    expect(onAnswer).not.toHaveBeenCalled();
+    worker.isNotResponding = true;
+    await vi.advanceTimersByTimeAsync(100);
+    expect(onAnswer).toHaveBeenCalled();
+    expect([journal.note.mock.calls, vi.getTimerCount()]).toEqual([[], 0]);
+  });
+
+  test('is otherwise given up after ten seconds in which its answer could be read, with one warning', async () => {
+    const { pause, journal } = await createHungCluster();
+    const answers = Promise.all([pause.request({ type: 'pause-cluster' }), pause.request({ type: 'step-cluster' })]);
+    journal.backpressure.isFull = true;
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(journal.note).not.toHaveBeenCalled();
+    journal.backpressure.isFull = false;
+    await vi.advanceTimersByTimeAsync(10_000);
+    await answers;
+    expect(journal.note.mock.calls).toEqual([['warning', 'the pause has had no answer from a1 for 10 s']]);
+  });
 });

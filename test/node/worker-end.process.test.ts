@@ -48,10 +48,13 @@ describe('a worker', () => {
     expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(30);
   });
 
-  test('exits cleanly on SIGTERM', async () => {
-    const { worker } = await stand.booted();
+  test('dies of a SIGTERM from outside, after it has sent its records', async () => {
+    const { worker, visit } = await stand.booted();
+    for (let round = 1; round <= 30; round++) await stand.impostor.send(visit, prepare(round));
+    for (let round = 1; round <= 30; round++) await stand.impostor.hears('promise');
     worker.process.kill('SIGTERM');
-    expect(await worker.exit).toEqual({ code: 0, signal: null, lastWords: '' });
+    expect(await worker.exit).toEqual({ code: null, signal: 'SIGTERM', lastWords: '' });
+    expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(30);
   });
 
   test('exits with code 70 and one sentence on a broken invariant, after sending its records', async () => {

@@ -114,6 +114,9 @@ describe('processes', () => {
   test.each([
     ['killed', 'kill', {}, 'SIGKILL'],
     ['stopped', 'stop', { code: 0, signal: null }, 'exit 0'],
+    ['killed', null, { expected: false, signal: 'SIGTERM' }, 'SIGTERM from outside'],
+    ['killed', null, { expected: false, signal: 'SIGKILL' }, 'SIGKILL from outside'],
+    ['crashed', null, { expected: false, signal: 'SIGABRT' }, 'SIGABRT'],
     [
       'crashed',
       null,

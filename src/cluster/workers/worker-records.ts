@@ -1,6 +1,7 @@
 /** Takes the records of one worker process into the merge, and notices if the worker hangs or records are missing. */
 import type { HubToWorker } from '../../schema/control.js';
 import type { NodeRecord } from '../../schema/trace.js';
+import { notRespondingAfterMs } from '../../views/words/not-responding.js';
 import type { WorkerLink } from '../hub/hub.js';
 import type { RecordSource } from '../run/record-merge.js';
 import type { RollCall } from './roll-call.js';
@@ -11,10 +12,16 @@ export type WorkerRecordsOptions = {
   dueCount(): number;
   /** Is called at most once, when the trace has reached the place of the first missing record. */
   onMissing(): void;
+  /** Whether the worker is paused or ending at our request, which explains its silence. */
+  mayBeSilent(): boolean;
+  /** Is called when the worker stops responding, and when it answers again. */
+  onResponding(isResponding: boolean): void;
 };
 
 /** A worker that owes an answer for so long is left behind, until it sends something again. */
 export const silenceMaxMs = 1_000;
+/** Its further silence is counted in ticks. A late tick counts no more, since we were busy or suspended ourselves. */
+const silenceTickMs = 100;
 
 export class WorkerRecords {
   readonly #source: RecordSource;
@@ -24,6 +31,10 @@ export class WorkerRecords {
   /** The calls for which a newer record is no answer. Empty unless the source is awaited. */
   readonly #awaitedCalls = new Set<{ readonly atMs: number; resolve(): void }>();
   #silenceMs = 0;
+  /** Runs from the time when the worker is left behind until it is not responding. It sends nothing. */
+  #silenceTimer: NodeJS.Timeout | undefined;
+  #isNotResponding = false;
+  #hasExited = false;
   #wasSpared = false;
   /** Read a round ago. What a worker that has just woken up has sent since may still be in its socket. */
   #earlierDueCount = 0;
@@ -54,8 +65,13 @@ export class WorkerRecords {
     return this.#awaitedCalls.size > 0;
   }
 
+  get isNotResponding(): boolean {
+    return this.#isNotResponding;
+  }
+
   /** An open call may be lost with the previous link, so it is made again. */
   attachLink(link: WorkerLink): void {
+    if (this.#silenceMs >= silenceMaxMs) this.noteSignOfLife();
     this.#link = link;
     this.#calledAtMs = 0;
   }
@@ -64,7 +80,15 @@ export class WorkerRecords {
   expect(): void {
     this.#source.isAwaited = true;
     this.#silenceMs = 0;
+    clearInterval(this.#silenceTimer);
     this.#wasSpared = false;
+  }
+
+  noteSignOfLife(): void {
+    this.expect();
+    if (!this.#isNotResponding || this.#hasExited) return;
+    this.#isNotResponding = false;
+    this.options.onResponding(true);
   }
 
   /** The merge goes on without this worker, which has sent all that it will for now. */
@@ -76,7 +100,7 @@ export class WorkerRecords {
   }
 
   add(records: readonly NodeRecord[], lines: readonly string[]): void {
-    this.expect();
+    this.noteSignOfLife();
     for (const [index, record] of records.entries()) {
       if (record.sequence > this.#nextSequence) this.#noteMissing();
       this.#nextSequence = record.sequence + 1;
@@ -109,7 +133,7 @@ export class WorkerRecords {
   }
 
   handleAnswer(calledAtMs: number): void {
-    this.expect();
+    this.noteSignOfLife();
     this.#source.watermarkMs = Math.max(this.watermarkMs, calledAtMs);
     this.#resolveCallsUntil(calledAtMs);
     this.options.rollCall.merge.advance();
@@ -119,17 +143,34 @@ export class WorkerRecords {
   noteSilence(ms: number): void {
     if (this.#link?.hasWaitingFrames() === true) return;
     this.#silenceMs += ms;
-    if (this.#silenceMs >= silenceMaxMs) this.excuse(this.#earlierDueCount);
+    if (this.#silenceMs >= silenceMaxMs) this.#leaveBehind();
     this.#earlierDueCount = this.options.dueCount();
   }
 
   /** Call it when the process has exited. What it has sent still comes before all that is newer. */
   async close(): Promise<void> {
+    this.#hasExited = true;
     this.expect();
     await this.#link?.closedNormally;
     this.options.rollCall.workers.delete(this);
     this.#source.isClosed = true;
     this.excuse();
+  }
+
+  #leaveBehind(): void {
+    if (!this.#isNotResponding && !this.#hasExited)
+      this.#silenceTimer = setInterval(() => this.#countSilence(), silenceTickMs);
+    this.excuse(this.#earlierDueCount);
+  }
+
+  #countSilence(): void {
+    if (this.#link?.hasWaitingFrames() === true) return;
+    this.#silenceMs += silenceTickMs;
+    if (this.#silenceMs <= notRespondingAfterMs) return;
+    clearInterval(this.#silenceTimer);
+    if (this.options.mayBeSilent()) return;
+    this.#isNotResponding = true;
+    this.options.onResponding(false);
   }
 
   #resolveCallsUntil(atMs: number): void {

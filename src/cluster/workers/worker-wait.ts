@@ -61,10 +61,20 @@ export function processorTicks(pid: number, read = readText): number | null {
   }
 }
 
+/** Whether a signal such as SIGSTOP has stopped the process. False where the system does not tell. */
+export function isSuspended(pid: number, read = readText): boolean {
+  try {
+    return processStatFields(pid, read)[0] === 'T';
+  } catch {
+    return false; // Only Linux has /proc.
+  }
+}
+
 /**
  * Returns the fields of /proc/PID/stat after the program name, which is in parentheses and may contain any character.
  * Throws if the process does not exist. Indexes into the result:
  *
+ * - 0: the state
  * - 1: the parent's pid
  * - 3: the session id
  * - 11, 12: user and system time, in ticks

@@ -5,6 +5,7 @@
 import { pushAll } from '../../collections/long-lists.js';
 import type { Protocol } from '../../protocols/layouts.js';
 import type { ProcessRecord, StepRecord } from '../../schema/trace.js';
+import { stateAfterExit } from '../../views/sentences/process-sentences.js';
 import { readEffect } from '../../views/trace/step-events.js';
 import type { Mark } from '../../views/diagram/event-marks.js';
 import { protocolViews } from '../../protocols/views.js';
@@ -47,8 +48,7 @@ export function markOfProcess({ event }: ProcessRecord): Mark | null {
       return { type: 'resume', text: 'resumed' };
     case 'exited':
       if (event.crashPoint !== null) return { type: 'crash', text: `crash ${event.crashPoint}` };
-      if (!event.expected) return { type: 'crash', text: 'crashed' };
-      return { type: 'crash', text: event.signal === 'SIGKILL' ? 'killed' : 'stopped' };
+      return { type: 'crash', text: stateAfterExit(event, null) };
     default:
       return null; // A restart gets its mark from the node's boot step, in `marksOfStep`.
   }

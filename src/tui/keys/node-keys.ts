@@ -1,5 +1,5 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
-import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import {
@@ -99,7 +99,9 @@ const mayKillNode: Permission = (state, facts) =>
 const mayRestartNode = checkSelectedNode(
   (node, facts) =>
     refusalByHand('restart', node, facts) ??
-    (isAlive(node) ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.` : null),
+    (isAlive(node) && !isNotResponding(node)
+      ? `${node.label} is still running. To restart it, first press x to stop it or X to kill it.`
+      : null),
 );
 
 const mayPauseNode = checkSelectedNode((node, facts) => {

@@ -1,6 +1,6 @@
 /** The first row's count of running nodes. It counts those who vote, since with others a minority can look like a quorum. */
 import { tableOrder } from '../../views/cluster/node-cells.js';
-import { type ClusterView, currentConfiguration, type NodeView } from '../../views/trace/node-view.js';
+import { type ClusterView, currentConfiguration, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { isDead } from '../state/faults-in-force.js';
 
@@ -19,7 +19,7 @@ export function nodesUp(cluster: ClusterView): NodesUp {
   const { noun, voters } = votersAmong(nodes, cluster);
   // A broadcast's quorum is a majority of all acceptors that it may have, started or not.
   const total = cluster.preset?.configuration.multicast?.acceptorsMax ?? voters.length;
-  const upCount = voters.filter(({ processState }) => processState === 'up').length;
+  const upCount = voters.filter((node) => node.processState === 'up' && !isNotResponding(node)).length;
   // A client may stop when its work is done, and the end of a run stops all.
   const isDone = ({ processState, roles }: NodeView): boolean =>
     processState === 'stopped' && (cluster.endReason !== null || roles.includes('client'));

@@ -1,6 +1,7 @@
 /** Columns of the node table: their type, the columns that several protocols share, and the texts of the cells. */
 import { pushAll } from '../../collections/long-lists.js';
-import { isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
+import { notRespondingWord } from '../../views/words/not-responding.js';
 import { currentWaits, waitText } from '../../views/cluster/waits.js';
 import type { RunFacts } from '../state/facts.js';
 import { type Look, looks } from '../terminal/look.js';
@@ -93,6 +94,7 @@ export const stateColumn = (wordOf: FormatCell): ColumnContent =>
   textColumn(
     stateTitle,
     (node, facts, width) => {
+      if (isNotResponding(node)) return notRespondingWord.length < width ? notRespondingWord : 'mute';
       const word = wordOf(node, facts, width);
       const [wait] = word === 'up' ? currentWaits(node, facts) : [];
       return wait === undefined ? word : waitText(wait, width - 1);
@@ -122,6 +124,7 @@ export const leaderLook = ({ isLeader }: NodeView): Look => (isLeader ? looks.le
 export const lostMessagesLook = ({ lostMessages }: NodeView): Look => (lostMessages > 0 ? looks.warn : looks.dim);
 
 function processLook(node: NodeView): Look {
+  if (isNotResponding(node)) return looks.warn;
   switch (node.processState) {
     case 'up':
       return node.mustAbstain || node.lossRatio > 0 || nodeTableFaultTexts(node).length > 0 ? looks.warn : looks.plain;
@@ -141,14 +144,14 @@ function processLook(node: NodeView): Look {
 // The state of a node as text, for users who cannot see colours.
 
 /**
- * A character for the state of the node: `x` dead, `z` paused, `?` not known yet, `-` starts later, `L` Paxos leader,
- * `E` winner of the token-ring election that assigns the roles.
+ * A character for the state of the node: `x` dead, `z` paused, `?` starting or not responding, `-` starts later,
+ * `L` Paxos leader, `E` winner of the token-ring election that assigns the roles.
  */
 export function stateCharacter(node: NodeView): string {
   if (node.processState === 'later') return '-';
   if (!isAlive(node)) return 'x';
   if (node.processState === 'paused') return 'z';
-  if (node.processState === 'starting') return '?';
+  if (node.processState === 'starting' || isNotResponding(node)) return '?';
   if (!node.isLeader) return ' ';
   return node.replica === null && node.userNode === undefined ? 'E' : 'L';
 }

@@ -8,7 +8,13 @@ import { NodeProgress, type Tally } from '../../views/trace/node-progress.js';
 import type { ValueWidths } from '../../views/trace/value-widths.js';
 import { tableOrder } from '../../views/cluster/node-cells.js';
 import { currentWaits, countdownLabel } from '../../views/cluster/waits.js';
-import { hasLostVote, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
+import {
+  hasLostVote,
+  isNotResponding,
+  type NodeView,
+  type ProcessState,
+  processWord,
+} from '../../views/trace/node-view.js';
 import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
 import { worstFaultText } from '../parts/column.js';
 import type { RunFacts } from '../state/facts.js';
@@ -60,15 +66,16 @@ const shortStates: { readonly [State in Exclude<ProcessState, 'up'>]: string } =
 
 /** One word for what is wrong with a node; undefined if the usual words are short already. */
 function shortState(node: NodeView, facts: RunFacts): string | undefined {
+  if (isNotResponding(node)) return shortStates.unheard;
   if (node.processState !== 'up') return shortStates[node.processState];
   return node.mustAbstain || nodeTableFaultTexts(node).length > 0 ? undefined : lossWord(node, facts);
 }
 
 export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): Card {
-  const presence = presences[node.processState];
+  const presence = isNotResponding(node) ? 'absent' : presences[node.processState];
   const faultText = isSyncing(node, facts) ? 'syncing' : worstFaultText(node, facts, false);
-  const word = presence === 'up' ? faultText : node.processState;
-  const look = presence === 'dead' ? 'bad' : presence === 'absent' ? 'dim' : 'warn';
+  const word = presence === 'up' ? faultText : processWord(node);
+  const look = presence === 'dead' ? 'bad' : presences[node.processState] === 'absent' ? 'dim' : 'warn';
   const trouble = word === undefined ? null : { ...span(word, look), short: shortState(node, facts) ?? word };
   const side = sideOf(node.node, facts.cluster.faultSettings?.groups ?? []);
   return {

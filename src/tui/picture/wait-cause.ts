@@ -10,7 +10,14 @@ import { protocolViews } from '../../protocols/views.js';
 import { type Need, needOfAll } from '../../views/cluster/awaited.js';
 import type { DecidingRun } from '../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../views/requests/request.js';
-import { type ClusterView, hasLostVote, type NodeView, type ProcessState } from '../../views/trace/node-view.js';
+import {
+  type ClusterView,
+  hasLostVote,
+  isNotResponding,
+  type NodeView,
+  type ProcessState,
+} from '../../views/trace/node-view.js';
+import { notRespondingWord } from '../../views/words/not-responding.js';
 import { formatList } from '../../views/words/words.js';
 import { faultSentence, listNetworkFaults } from '../state/faults-in-force.js';
 import { isSyncing, type SyncMoment } from './syncing.js';
@@ -29,6 +36,7 @@ type Predicate = readonly [ofOne: string, ofSeveral: string];
 const down: Predicate = ['is down', 'are down'];
 const syncing: Predicate = ['is syncing a slow disk', 'are syncing slow disks'];
 const wiped: Predicate = ['has lost its disk', 'have lost their disks'];
+const silent: Predicate = [`is ${notRespondingWord}`, `are ${notRespondingWord}`];
 const slowDisk: Predicate = ['has a slow disk', 'have slow disks'];
 const processPredicates: { readonly [State in Exclude<ProcessState, 'up'>]: Predicate } = {
   killed: down,
@@ -114,6 +122,7 @@ function predicateOf(node: NodeView, moment: SyncMoment): Predicate | null {
   // The end of a run stops all nodes, which is no fault.
   if (processState === 'stopped' && moment.cluster.endReason !== null) return null;
   if (processState !== 'up') return processPredicates[processState];
+  if (isNotResponding(node)) return silent;
   if (hasLostVote(node, moment.cluster)) return wiped;
   if (isSyncing(node, moment)) return syncing;
   return stepDelayMsOf(nodeFaults) > 0 ? slowDisk : null;

@@ -42,6 +42,7 @@ export const createNodeView = (node: NodeId, label: string, roles: readonly Role
   passedToken: null,
   isLeader: false,
   processState: 'starting',
+  isSilent: false,
   pid: null,
   incarnation: 0,
   hasOriginalDisk: true,

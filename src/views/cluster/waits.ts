@@ -59,7 +59,7 @@ type Moment = { readonly cluster: ClusterView; readonly elapsedMs: number; reado
 
 /** Returns the countdowns to show for a running node's timers, the shortest first. */
 export function currentWaits(node: NodeView, { cluster, elapsedMs, endReason }: Moment): readonly CurrentWait[] {
-  if (node.processState !== 'up' || endReason !== null) return [];
+  if (node.processState !== 'up' || node.isSilent || endReason !== null) return [];
   const { timeScale } = paces[cluster.pace];
   const nowMs = cluster.runningTime.msAt(elapsedMs);
   return node.waits

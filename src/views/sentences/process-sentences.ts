@@ -58,7 +58,10 @@ export function processSentence(
         if (!context.isEnding(subject)) return fault(info(text));
         return (event.code ?? 0) === 0 ? debug(text) : info(text);
       }
-      if (event.signal !== null) return fault(warning(`was killed by an unexpected signal: ${formatExit(event)}`));
+      if (event.signal !== null) {
+        const origin = outsideSignalText(event) === null ? '' : ' (from outside)';
+        return fault(warning(`was killed by an unexpected signal: ${formatExit(event)}${origin}`));
+      }
       const words = event.stderrTail === '' ? '' : `: ${event.stderrTail}`;
       return fault(standingAlone(warning(`exited with code ${event.code ?? 'unknown'}${words}`)));
     }
@@ -202,11 +205,21 @@ function lossBurstText({ enterRatio, leaveRatio, lossRatio }: BurstLoss, what: s
 
 type ExitEvent = Extract<ProcessEvent, { type: 'exited' }>;
 
+/** The signals that a process gets for an error of its own, such as running out of memory. */
+const crashSignals = ['ABRT', 'BUS', 'FPE', 'ILL', 'PIPE', 'SEGV', 'SYS', 'TRAP', 'XCPU', 'XFSZ'].map(
+  (name) => `SIG${name}`,
+);
+
+/** Returns a text such as "SIGTERM from outside" if the exit is due to a signal that we did not send, else null. */
+export const outsideSignalText = ({ signal, expected }: ExitEvent): string | null =>
+  expected || signal === null || crashSignals.includes(signal) ? null : `${signal} from outside`;
+
 /**
- * Returns 'crashed', 'killed' or 'stopped' for a process that has exited. Planned crashes and unexpected exits both
+ * Returns 'crashed', 'killed' or 'stopped' for a process that has exited. Planned crashes and a process's own errors
  * count as 'crashed'. `announced` is 'stop' or 'kill' if the supervisor was shutting the process down.
  */
 export function stateAfterExit(exit: ExitEvent, announced: 'stop' | 'kill' | null): ProcessState {
+  if (outsideSignalText(exit) !== null) return 'killed';
   if (exit.crashPoint !== null || !exit.expected) return 'crashed';
   if (announced !== null) return announced === 'kill' ? 'killed' : 'stopped';
   return exit.signal === 'SIGKILL' ? 'killed' : 'stopped';

@@ -16,6 +16,7 @@ import type { LearnedValuesView } from './learned.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { LogSettings } from '../../paxos/settings/log-settings.js';
 import type { Workload } from '../../paxos/settings/workload.js';
+import { notRespondingWord } from '../words/not-responding.js';
 import type { RunningTime } from './running-time.js';
 import type { RecentAnswers } from '../requests/recent-answers.js';
 import type { RequestsView } from '../requests/request.js';
@@ -43,6 +44,8 @@ export type NodeView = {
   readonly passedToken: NodeId | null;
   readonly isLeader: boolean;
   readonly processState: ProcessState;
+  /** Whether the supervisor has noted that the process does not answer. Read it with `isNotResponding`. */
+  readonly isSilent: boolean;
   readonly pid: number | null;
   /** Number of starts so far. */
   readonly incarnation: number;
@@ -329,5 +332,11 @@ export function hasLostVote({ node, roles, replica, mustAbstain }: NodeView, { l
 export function slotsBehind(replica: ReplicaView, log: LogClusterView): number {
   return Math.max(0, (log.lastDecidedSlot ?? -1) - (replica.lastAppliedSlot ?? -1));
 }
+
+/** Whether a process that should be running does not answer. This is an observation, and the checker ignores it. */
+export const isNotResponding = (node: NodeView): boolean => node.isSilent && node.processState === 'up';
+
+/** The state of the process as the user reads it. */
+export const processWord = (node: NodeView): string => (isNotResponding(node) ? notRespondingWord : node.processState);
 
 export const higherSlot = (one: Slot | null, other: Slot): Slot => (one === null || other > one ? other : one);

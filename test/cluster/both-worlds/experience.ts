@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { MessageKey } from '../../../src/paxos/node-runner.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
+import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
 
 /** Gives a name to the messages that were sent within this time. */
 export type NamedSends = { readonly name: string; readonly fromMs: number; readonly toMs: number };
@@ -32,7 +33,11 @@ export function experienceOf(all: readonly TraceRecord[], node: NodeId, sends: r
   const got = ownSteps.flatMap(({ cause }) => namesOf(cause));
   const events = records.flatMap((each) => (each.kind === 'process' && each.subject === node ? each.event : []));
   const boot = ownSteps.map(({ input }) => input).findLast((input) => input.type === 'boot');
+  const cluster = createClusterView();
+  for (const record of records.filter(({ node }) => node === null)) cluster.fold(record);
   return {
+    /** The nodes of the whole cluster that are marked as not responding at the end. */
+    notResponding: [...cluster.nodes.values()].flatMap(({ isSilent, label }) => (isSilent ? label : [])),
     names: new Set([...got, ...fates.flatMap(({ message }) => namesOf(message))]),
     got: listOf(got),
     gotCount: got.length,

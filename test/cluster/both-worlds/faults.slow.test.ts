@@ -18,7 +18,13 @@ function compare(rows: readonly Row[], { stage = probe, by = 'plan' }: Partial<S
   test.for(rows)('%s', async ([, text, expected, real]) => {
     for (const [play, differences] of [[playSimulated], [playReal, real]] as const) {
       const { records, experience } = await play({ stage, text, by });
-      expect(experience, play.name).toMatchObject({ skipped: [], garbage: 0, ...expected, ...differences });
+      expect(experience, play.name).toMatchObject({
+        skipped: [],
+        garbage: 0,
+        notResponding: [],
+        ...expected,
+        ...differences,
+      });
       // The trace goes on without a worker whose step takes a second, as a flood can. Its records then come late.
       const byTime = records.toSorted((one, other) => one.atMs - other.atMs);
       expect(brokenLaws(byTime).slice(0, 1), play.name).toEqual([]);

@@ -140,6 +140,8 @@ export async function playReal(script: Script): Promise<Played> {
     // A key that comes during a start is refused. A plan has to wait by itself.
     if (script.by === 'requests' || atMs === moments.at(-1)?.atMs) await waitFor('the start of the process', isSteady);
   }
+  // A busy machine may keep a healthy worker from answering for a while, but its mark must go again.
+  await waitFor('the answers of all workers', () => experience().notResponding.length === 0);
   await session.stop?.();
   return { records, experience: experience() };
 }

@@ -1,24 +1,32 @@
 /** When the supervisor calls the roll, and for how long it waits. */
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { ClusterHold } from '../../../src/cluster/hold.js';
 import { Backpressure } from '../../../src/cluster/run/backpressure.js';
 import { mergeBounds, RecordMerge } from '../../../src/cluster/run/record-merge.js';
 import { RuntimeSettings } from '../../../src/cluster/workers/conditions.js';
 import { RollCall } from '../../../src/cluster/workers/roll-call.js';
 import { silenceMaxMs, WorkerRecords } from '../../../src/cluster/workers/worker-records.js';
+import { notRespondingAfterMs } from '../../../src/views/words/not-responding.js';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1 }));
 afterEach(() => void vi.useRealTimers());
 
 /** One worker makes records. The other is silent, and answers only when the test does it. */
-function start({ dueCount = (): number => 0, hasWaitingFrames = false } = {}) {
+function start({ dueCount = (): number => 0, hasWaitingFrames = false, mayBeSilent = false } = {}) {
   const passed: string[] = [];
   const passOn = (_records: unknown, lines: readonly string[]) => passed.push(...lines);
   const rollCall = new RollCall(
     new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn }),
     Date.now,
   );
-  const options = { rollCall, dueCount, onMissing: () => passed.push('missing') };
+  const responding: boolean[] = [];
+  const options = {
+    rollCall,
+    dueCount,
+    onMissing: () => passed.push('missing'),
+    mayBeSilent: () => mayBeSilent,
+    onResponding: (isResponding: boolean) => responding.push(isResponding),
+  };
   const send = vi.fn();
   const busy = new WorkerRecords(options, () => {});
   const silent = new WorkerRecords(options, send);
@@ -26,7 +34,15 @@ function start({ dueCount = (): number => 0, hasWaitingFrames = false } = {}) {
   silent.expect();
   let sequence = 0;
   const report = (line: string) => busy.add([{ sequence: sequence++, atMs: Date.now() } as never], [line]);
-  return { rollCall, silent, passed, send, report, answer: () => silent.handleAnswer(send.mock.lastCall?.[0].atMs) };
+  return {
+    rollCall,
+    silent,
+    passed,
+    responding,
+    send,
+    report,
+    answer: () => silent.handleAnswer(send.mock.lastCall?.[0].atMs),
+  };
 }
 
 test('a record waits for one answer, and a cluster at rest is not called', () => {
@@ -103,4 +119,72 @@ test.each([
   vi.advanceTimersByTime(1_000);
   rollCall.hurry(Date.now() - ageMs);
   expect(send).toHaveBeenCalledTimes(calls);
+});
+
+describe('a worker that owes an answer', () => {
+  test('is not responding after three seconds, is called only once, and leaves no timer running', () => {
+    const { responding, send, report } = start();
+    report('a');
+    vi.advanceTimersByTime(notRespondingAfterMs);
+    expect(responding).toEqual([]);
+    vi.advanceTimersByTime(300);
+    expect([responding, send.mock.calls.length, vi.getTimerCount()]).toEqual([[false], 1, 0]);
+  });
+
+  test.each(['answers', 'sends a record', 'connects again'])('responds again when it %s', (sign) => {
+    const { silent, responding, report, answer } = start();
+    report('a');
+    vi.advanceTimersByTime(60_000);
+    if (sign === 'answers') answer();
+    else if (sign === 'sends a record') silent.add([{ sequence: 0, atMs: Date.now() } as never], ['b']);
+    else silent.attachLink({ hasWaitingFrames: () => false } as never);
+    expect(responding).toEqual([false, true]);
+  });
+
+  test('stays marked, and is not marked twice, if it is only resumed', () => {
+    const { silent, responding, report } = start();
+    report('a');
+    vi.advanceTimersByTime(60_000);
+    silent.expect();
+    report('b');
+    vi.advanceTimersByTime(60_000);
+    expect(responding).toEqual([false]);
+  });
+
+  test.each(['answers late', 'exits'])('is never marked if it %s', async (end) => {
+    const { silent, responding, report, answer } = start();
+    report('a');
+    vi.advanceTimersByTime(notRespondingAfterMs - 100);
+    if (end === 'exits') await silent.close();
+    else answer();
+    vi.advanceTimersByTime(60_000);
+    expect(responding).toEqual([]);
+  });
+
+  test('is not marked while it is paused or ending', () => {
+    const { responding, report } = start({ mayBeSilent: true });
+    report('a');
+    vi.advanceTimersByTime(60_000);
+    expect(responding).toEqual([]);
+  });
+
+  test('is not marked while its answer waits for a busy supervisor', () => {
+    const { silent, responding, report } = start();
+    const link = { hasWaitingFrames: () => false };
+    silent.attachLink(link as never);
+    report('a');
+    vi.advanceTimersByTime(2 * silenceMaxMs);
+    link.hasWaitingFrames = () => true;
+    vi.advanceTimersByTime(60_000);
+    expect(responding).toEqual([]);
+  });
+
+  test.each([100, 2_000])('is not marked for a ctrl-z that comes after %i ms', (afterMs) => {
+    const { responding, report } = start();
+    report('a');
+    vi.advanceTimersByTime(afterMs);
+    vi.setSystemTime(Date.now() + 60_000);
+    vi.advanceTimersByTime(500);
+    expect(responding).toEqual([]);
+  });
 });

@@ -221,7 +221,8 @@ describe('restarts and exits', () => {
       'exited with code 1: out of memory',
       { expected: false, code: 1, signal: null, stderrTail: 'out of memory' },
     ],
-    ['warning', 'was killed by an unexpected signal: SIGTERM', { expected: false, signal: 'SIGTERM' }],
+    ['warning', 'was killed by an unexpected signal: SIGTERM (from outside)', { expected: false, signal: 'SIGTERM' }],
+    ['warning', 'was killed by an unexpected signal: SIGSEGV', { expected: false, signal: 'SIGSEGV' }],
   ] as const)('%s: %s', (level, text, end) => {
     const script = new TraceScript().exits(a2, end);
     expect(lastOf(script, level)).toBe(`a2 ${text}`);

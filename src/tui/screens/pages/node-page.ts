@@ -1,6 +1,6 @@
 /** The page about one node: the rows that all nodes have, and the rows of its protocol. */
 import type { Fault } from '../../../faults/grammar/fault.js';
-import type { NodeView } from '../../../views/trace/node-view.js';
+import { type NodeView, processWord } from '../../../views/trace/node-view.js';
 import { type Page, type PageRow, pageRow } from '../../state/state.js';
 import { isHostedRun, type RunFacts, nodesOf } from '../../state/facts.js';
 import { affectsNode, faultSentence, faultsInForce } from '../../state/faults-in-force.js';
@@ -14,7 +14,7 @@ export function nodePage(node: NodeView, facts: RunFacts): Page {
     title: `Node ${node.label}`,
     rows: [
       ...roleRows,
-      pageRow('process', `${node.processState}${node.pid === null ? '' : `, pid ${node.pid}`}`),
+      pageRow('process', `${processWord(node)}${node.pid === null ? '' : `, pid ${node.pid}`}`),
       pageRow('incarnation', node.incarnation === 0 ? 'not started yet' : String(node.incarnation)),
       ...(node.exitReason === null ? [] : [pageRow('how it ended', node.exitReason)]),
       pageRow('', ''),
