@@ -46,8 +46,9 @@ export function withValueRoom(widths: Widths, { bands, free }: Stacking): Widene
   return { widths, areValuesWhole: false };
 }
 
+/** What a wire can give. It gives nothing if the verbs on it are unknown. */
 function spareOf(wireWidth: number, stacks: readonly Stack[]): number {
-  const verbWidth = Math.max(0, ...stacks.map(({ group }) => group.valueRoom?.verbWidth ?? 0));
+  const verbWidth = Math.max(0, ...stacks.map(({ group }) => group.valueRoom?.verbWidth ?? wireWidth));
   return Math.max(0, wireWidth - verbWidth - wireEndsWidth);
 }
 

@@ -10,7 +10,6 @@ import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';
 import { News, type NewsCluster, type NewsNode, type NewsRules } from './news.js';
 import { NodeProgress } from './node-progress.js';
-import type { LogClientView } from './node-view.js';
 import { ValueWidths } from './value-widths.js';
 
 /** Numbers of messages of one node, including heartbeats. */
@@ -20,10 +19,12 @@ type MessageCounts = {
   readonly lostMessages: number;
 };
 
+type LoadFacts = { readonly client: { readonly isAfterLoad?: boolean } | null };
+
 type Cluster = Omit<NewsCluster, 'nodes'> & {
   readonly protocol: Protocol;
   readonly preset: Preset | null;
-  readonly nodes: ReadonlyMap<NodeId, MessageCounts & NewsNode & { readonly client: LogClientView | null }>;
+  readonly nodes: ReadonlyMap<NodeId, MessageCounts & NewsNode & LoadFacts>;
 };
 
 type Sample = { readonly atMs: number; readonly counts: ReadonlyMap<NodeId, MessageCounts> };

@@ -29,15 +29,15 @@ test("a bank's refusal is whole, and hidden accounts do not read as a sum", asyn
   const overrides = [`clients=[{lanes: ${lanes}}]`, 'faults=[]', 'loss=0'];
   const facts = factsOf(feedOf(await recordsOf('bank', { untilMs: 20_000, overrides })));
   expect(textOf(paintedOf(facts, 158, 22))).toContain('got no: alice has only 70');
-  const text = textOf(paintedOf(facts, 70, 22));
+  const text = textOf(paintedOf(facts, 78, 22));
   expect(text).toMatch(/│ got no: alice.*│.*\n╰ .*only 70 ─*╯/);
   expect(text).toContain('alice=70 bob=30, …');
-  expect(textOf(paintedOf(facts, 78, 22))).toMatch(/bob=30, 1 more/);
+  expect(textOf(paintedOf(facts, 84, 22))).toMatch(/bob=30, 1 more/);
 });
 
 test.each([
-  ['skip-slot', 1_000, /│ message 1 of cl…0 │.*\n╰ waits ─+╯/],
-  ['skip-slot', 40_000, /│ message 4 of cl…0 │.*\n╰ → message \d ─+╯/],
+  ['skip-slot', 1_000, /│ message 1 of cli…0 │.*\n╰ waits ─+╯/],
+  ['skip-slot', 40_000, /│ message 4 of cli…0 │.*\n╰ → message \d ─+╯/],
   ['multiple-clients-multiple-requests', 20_000, / c5 message \d+ /],
 ])('in %s after %i ms, a small card has at most one long value in a row', async (preset, untilMs, card) => {
   const facts = factsOf(feedOf(await recordsOf(preset, { untilMs })));

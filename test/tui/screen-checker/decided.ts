@@ -4,7 +4,7 @@ import { labelOf } from '../../../src/paxos/configuration.js';
 import type { Preset } from '../../../src/schema/preset.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { CardPlace } from '../../../src/tui/picture/arrange.js';
-import { columnsOf, type Figure, type Frame, rule } from './reading.js';
+import { type Figure, type Frame, rule, sliceColumns } from './reading.js';
 
 export const decidedKind = 'card: decided value';
 
@@ -60,11 +60,7 @@ export function cardAt(pane: readonly string[], place: CardPlace | undefined): r
   if (place === undefined) return [];
   const { x, y, width, height } = place;
   const top = pane.findIndex((row) => row.startsWith('╭')) + 1 + y;
-  return pane.slice(top, top + height).map((row) =>
-    columnsOf(row)
-      .slice(x + 1, x + 1 + width)
-      .join(''),
-  );
+  return pane.slice(top, top + height).map((row) => sliceColumns(row, x + 1, x + 1 + width));
 }
 
 /** Whether a cell has a tick, and the title of its strip the value. */

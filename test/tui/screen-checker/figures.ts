@@ -3,7 +3,7 @@ import type { NodeId } from '../../../src/paxos/ballot.js';
 import { labelOf } from '../../../src/paxos/configuration.js';
 import { chartFigures, chartKinds } from './chart-figures.js';
 import { decidedFigures, decidedKind } from './decided.js';
-import { type Figure, type Frame, type Readings, read, rule } from './reading.js';
+import { type Figure, type Frame, type Readings, read, rule, sliceColumns } from './reading.js';
 import {
   answered,
   clockMs,
@@ -133,8 +133,8 @@ export function figuresOf(frame: Frame): readonly Figure[] {
   const upperPane = below.slice(0, below.findIndex((row) => row.startsWith('╰')) + 1);
   // On a wide screen, a list of the nodes stands beside the charts.
   const chartsX = frame.showsCharts ? (upperPane[0]?.lastIndexOf('╭') ?? 0) : Number.POSITIVE_INFINITY;
-  const nodes = upperPane.map((row) => row.slice(0, chartsX));
-  const charts = upperPane.map((row) => row.slice(chartsX));
+  const nodes = upperPane.map((row) => sliceColumns(row, 0, chartsX));
+  const charts = upperPane.map((row) => sliceColumns(row, chartsX));
   return [
     ...read(firstRow, first, truth),
     ...read(secondRow, second, truth),
@@ -231,7 +231,7 @@ export function textOfNode(pane: readonly string[], label: string): string {
   for (const [top, row] of pane.entries()) {
     const frame = new RegExp(`[╭┏] ${label} .*?[╮┓]`).exec(row);
     if (frame !== null) {
-      const inside = pane.slice(top + 1).map((each) => each.slice(frame.index, frame.index + frame[0].length));
+      const inside = pane.slice(top + 1).map((each) => sliceColumns(each, frame.index, frame.index + frame[0].length));
       const height = inside.findIndex((each) => /^[╰┗]/.test(each));
       return inside
         .slice(0, height)

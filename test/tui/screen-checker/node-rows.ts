@@ -4,7 +4,7 @@ import { labelOf } from '../../../src/paxos/configuration.js';
 import type { Effect, PersistRecord } from '../../../src/paxos/effect.js';
 import type { ClusterLayout } from '../../../src/paxos/layout.js';
 import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
-import { type Figure, type Frame, rule } from './reading.js';
+import { type Figure, type Frame, rule, sliceColumns } from './reading.js';
 import { hasSteps } from './recount.js';
 
 const nodeRowKinds = { role: 'nodes: role', decided: 'nodes: decided value' };
@@ -51,7 +51,8 @@ function tableRowsIn(pane: readonly string[]): ReadonlyMap<string, Row> {
   const rows = new Map<string, Row>();
   if (titles === undefined) return rows;
   for (const source of pane.slice(top + 1)) {
-    const under = (title: string, cell: RegExp): string => cell.exec(source.slice(titles.indexOf(title)))?.[0] ?? '';
+    const under = (title: string, cell: RegExp): string =>
+      cell.exec(sliceColumns(source, titles.indexOf(title)))?.[0] ?? '';
     const label = under('node', /^[a-z]\d+/);
     if (label === '') break;
     rows.set(label, { source, role: under('role', /^\S+/), decided: under('decided', /^\S.*?(?:…|(?= {2}| ?│))/) });

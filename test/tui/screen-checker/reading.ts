@@ -21,6 +21,9 @@ export type Frame = {
 export const columnsOf = (text: string): readonly string[] =>
   [...text].flatMap((letter) => (/[\u3000-\u9fff]/.test(letter) ? [letter, ''] : [letter]));
 
+/** Like `slice`, but by columns. */
+export const sliceColumns = (row: string, from: number, to?: number): string => columnsOf(row).slice(from, to).join('');
+
 export type Figure = {
   readonly kind: string;
   readonly shown: string;

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { cardAt, decisionsIn, isTickedInTitle } from './decided.js';
-import { columnsOf, type Figure, type Frame, rule } from './reading.js';
+import { columnsOf, type Figure, type Frame, rule, sliceColumns } from './reading.js';
 
 export const wholeKind = 'card: whole value';
 
@@ -27,7 +27,8 @@ function decreeFigures({ rows, sorted, cardPlaces }: PictureFrame): readonly Fig
   if (value === undefined || columnsOf(value).length > valueWidthMax) return [];
   return [...(cardPlaces ?? [])].map(([node, place]) => {
     const card = cardAt(rows, place).join('\n');
-    const isShown = card.includes(value) || isTickedInTitle(rows, place, value);
+    // A request's word, such as "restarting…", comes before all else for a moment.
+    const isShown = card.includes(value) || /ing…/.test(card) || isTickedInTitle(rows, place, value);
     const vote = /voted .*/.exec(card)?.[0] ?? '';
     const isWhole = decisions.has(node) ? isShown : !isCutIn(vote, value, textsIn(sorted));
     return rule(wholeKind, card, isWhole, value);
@@ -58,13 +59,7 @@ function cellRows(rows: readonly string[], cardPlaces: Frame['cardPlaces']): rea
   const bottom = Math.max(...places.map(({ y, height }) => y + height));
   const top = rows.findIndex((row) => row.startsWith('╭')) + 1;
   const end = rows.findIndex((row) => row.startsWith('╰'));
-  return rows.slice(top, end).map((row, y) =>
-    y >= bottom
-      ? row
-      : columnsOf(row)
-          .slice(right + 1)
-          .join(''),
-  );
+  return rows.slice(top, end).map((row, y) => (y >= bottom ? row : sliceColumns(row, right + 1)));
 }
 
 /** Whether `shown` has a beginning of the text and then an ellipsis, which none of the `others` can account for. */

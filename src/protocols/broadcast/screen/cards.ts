@@ -68,6 +68,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
       follows === null
         ? [[span(ballot), ...(proposal === null ? known : [span(' '), proposal])]]
         : [[span(`${follows.label} `, 'dim'), followed], [followed]],
+    lineWithoutValue: [followed],
     brief: followed,
   };
 }
