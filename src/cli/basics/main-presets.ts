@@ -53,7 +53,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Restart a1 (r)',
           result: {
             text: 'the value that waits is decided',
-            isDue: (now) => now.typedValue !== null && lacksAtMost(now, 'a1'),
+            isDue: (now) => now.typedValue !== null && lacksAtMost(now, ['a1']),
           },
           fits: isA1Alone,
           isDone: (now) => isRestarted(now, 'a1') && isValueSettled(now),
@@ -67,7 +67,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Kill a1 (X), restart it (r), and go on (Z)',
           result: {
             text: 'its disk keeps the vote',
-            isDue: (now) => now.preset?.storage !== 'memory' && lacksAtMost(now, 'a1'),
+            isDue: (now) => now.preset?.storage !== 'memory' && lacksAtMost(now, ['a1']),
           },
           fits: isA1Alone,
           isDone: (now, start) =>
@@ -120,14 +120,14 @@ export const mainPresets: readonly MainPreset[] = [
             isDue: (now) =>
               isDown(now, 'a5') &&
               isNode(now, 'a3', ({ acceptedProposal }) => acceptedProposal?.value === 'tea') &&
-              lacksAtMost(now, 'a5', 'proposer'),
+              lacksAtMost(now, ['a5', 'proposer']),
           },
           fits: mayHandleAccepts(hasA3ToA5),
           isDone: (now, start) => hasTyped(now, start) && now.typedValue?.outcome?.lostReason?.kind === 'adopted',
         },
         {
           text: 'Lose 30% of all messages (L 30), open a decree (d)',
-          result: { text: 'still one value', isDue: (now) => lacksAtMost(now, 'acceptor', 'proposer') },
+          result: { text: 'still one value', isDue: (now) => lacksAtMost(now, ['acceptor', 'proposer']) },
           isDone: (now, start) => now.lossRatio > 0 && now.decree > start.decree && now.chosenProposal !== null,
         },
       ],
@@ -141,7 +141,7 @@ export const mainPresets: readonly MainPreset[] = [
       things: [
         {
           text: 'Go Down to a1, kill it (X), and propose (p)',
-          result: { text: 'two votes suffice', isDue: (now) => lacksAtMost(now, 'a1') },
+          result: { text: 'two votes suffice', isDue: (now) => lacksAtMost(now, ['a1']) },
           fits: hasA1ToA3,
           isDone: (now, start) => isDown(now, 'a1') && !hasVoted(now, 'a1') && isNewValueSettled(now, start),
         },
@@ -155,7 +155,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Restart a2 (r)',
           result: {
             text: 'the value that waits is decided',
-            isDue: (now) => now.typedValue !== null && lacksAtMost(now, 'a1', 'a2'),
+            isDue: (now) => now.typedValue !== null && lacksAtMost(now, ['a1', 'a2']),
           },
           fits: hasA1ToA3,
           isDone: (now) => isRestarted(now, 'a2') && isValueSettled(now),
@@ -175,7 +175,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Go on (Z)',
           result: {
             text: 'one vote is no quorum, so p0 sends the accept again',
-            isDue: (now) => now.typedValue !== null && hasVoted(now, 'a3') && lacksAtMost(now, 'a1'),
+            isDue: (now) => now.typedValue !== null && hasVoted(now, 'a3') && lacksAtMost(now, ['a1']),
           },
           fits: mayHandleAccepts(hasA1ToA3),
           isDone: (now) => !now.isPaused && isValueSettled(now),
@@ -203,7 +203,7 @@ export const mainPresets: readonly MainPreset[] = [
         },
         {
           text: 'Go Down to l2, kill it (X), and propose (p)',
-          result: { text: 'only l1 learns', isDue: (now) => lacksAtMost(now, 'l2', ...spareProposer(now)) },
+          result: { text: 'only l1 learns', isDue: (now) => lacksAtMost(now, ['l2', ...spareProposer(now)]) },
           fits: hasTwoLearners,
           isDone: (now, start) => isDown(now, 'l2') && isNewCommandPlaced(now, start) && !hasAllValues(now, 'l2'),
         },
@@ -211,7 +211,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Restart l2 (r)',
           result: {
             text: 'it catches up, in the same order',
-            isDue: (now) => lacksAtMost(now, 'l2', ...spareProposer(now)),
+            isDue: (now) => lacksAtMost(now, ['l2', ...spareProposer(now)]),
           },
           fits: hasTwoLearners,
           isDone: (now) => isRestarted(now, 'l2') && hasAllValues(now, 'l2'),
@@ -238,13 +238,13 @@ export const mainPresets: readonly MainPreset[] = [
         },
         {
           text: 'Propose "put B 2" (p)',
-          result: { text: 'two of three replicas are enough', isDue: (now) => lacksAtMost(now, 'replica') },
+          result: { text: 'two of three replicas are enough', isDue: (now) => lacksAtMost(now, ['replica']) },
           fits: isStoreOfThree,
           isDone: (now, start) => answerTo('put B 2', now, start) !== null && !nodesOf(now).every(isAlive),
         },
         {
           text: 'Restart the old leader (r)',
-          result: { text: 'it catches up as a follower', isDue: (now) => lacksAtMost(now, 'replica') },
+          result: { text: 'it catches up as a follower', isDue: (now) => lacksAtMost(now, ['replica']) },
           fits: survivesLeader,
           isDone: (now) =>
             nodesOf(now).some(
@@ -278,7 +278,7 @@ export const mainPresets: readonly MainPreset[] = [
           text: 'Go on (Z)',
           result: {
             text: 'the next leader finds the vote, and "put B 3" survives',
-            isDue: (now) => now.typedCommand?.operation === 'put B 3' && lacksAtMost(now, 'replica'),
+            isDue: (now) => now.typedCommand?.operation === 'put B 3' && lacksAtMost(now, ['replica']),
           },
           fits: mayHandleAccepts(isStoreOfThree),
           isDone: ({ isPaused, typedCommand }) =>
@@ -316,7 +316,7 @@ export const presetsWithTries: readonly Pick<MainPreset, 'name' | 'tryPlan'>[] =
         },
         {
           text: 'Go Down to r1, kill it (X), propose "put B 3" (p)',
-          result: { text: 'it waits for r2', isDue: (now) => hasSlowDisk(now, 'r2') && lacksAtMost(now, 'r1') },
+          result: { text: 'it waits for r2', isDue: (now) => hasSlowDisk(now, 'r2') && lacksAtMost(now, ['r1']) },
           isDone: (now, start) => isDown(now, 'r1') && answerTo('put B 3', now, start) !== null,
         },
       ],
@@ -335,7 +335,7 @@ const isDown = (now: ClusterView, label: string): boolean => isNode(now, label, 
  * Whether the cluster works, but for the nodes that may be down: one for each of these labels or roles. Lost messages
  * and slow disks only delay it.
  */
-function lacksAtMost(now: ClusterView, ...names: readonly string[]): boolean {
+function lacksAtMost(now: ClusterView, names: readonly string[] = []): boolean {
   const { rules = [], groups = [] } = now.faultSettings ?? {};
   if (groups.length > 0 || rules.some(({ lossRatio, isHeld }) => lossRatio === 1 || isHeld)) return false;
   const isImpaired = (node: NodeView): boolean =>
@@ -347,7 +347,10 @@ function lacksAtMost(now: ClusterView, ...names: readonly string[]): boolean {
 }
 
 function lacksOnlyOldLeader(now: ClusterView, { leader }: TryStart): boolean {
-  return lacksAtMost(now, ...nodesOf(now).flatMap(({ node, label }) => (node === leader ? label : [])));
+  return lacksAtMost(
+    now,
+    nodesOf(now).flatMap(({ node, label }) => (node === leader ? label : [])),
+  );
 }
 
 const spareProposer = ({ preset }: ClusterView): readonly string[] =>
