@@ -2,8 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Journal } from '../../../src/cluster/run/journal.js';
+import { sliceMs } from '../../../src/cluster/run/record-merge.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { machineClockMs } from '../../../src/system/machine-clock.js';
 import { until } from '../../waiting.js';
@@ -36,6 +37,22 @@ test.each([false, true])('a late warning does not follow the end record; with a 
   await journal.close();
   const lines = readFileSync(journal.recording.path, 'utf8').trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line).kind)).toEqual(['end']);
+});
+
+test('a late warning does not follow an end record that still waits for its turn in the merge', async () => {
+  const journal = new Journal(path.join(folder, 'late-in-turn'), machineClockMs());
+  const merge = journal.startMerge();
+  // Each record uses up a slice of the merge, so the next one has to wait.
+  let nowMs = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += sliceMs));
+  onTestFinished(() => clock.mockRestore());
+  journal.note('info', 'uses up the slice');
+  journal.add({ kind: 'end', reason: 'over' });
+  journal.note('warning', 'a viewer was refused');
+  await new Promise<void>((resolve) => merge.inTurn(journal.nowMs(), resolve));
+  await journal.close();
+  const lines = readFileSync(journal.recording.path, 'utf8').trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line).kind)).toEqual(['note', 'end']);
 });
 
 test('close() waits for a slow listener as long as it makes progress', async () => {
