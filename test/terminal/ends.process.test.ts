@@ -121,6 +121,34 @@ describe('the terminal is restored', () => {
   });
 });
 
+describe.each([
+  ['with', true],
+  ['without', false],
+])('%s an alternate screen, the shell gets a clean line', (_, hasAlternateScreen) => {
+  const pidIn = (terminal: Terminal): number => Number(/pid=(\d+)/.exec(terminal.written())?.[1]);
+
+  test.each<[string, (terminal: Terminal) => void]>([
+    ['q', (terminal) => terminal.press('q')],
+    ['ctrl-z', (terminal) => terminal.press('\u001a')],
+    ['SIGKILL', (terminal) => process.kill(pidIn(terminal), 'SIGKILL')],
+  ])('after %s', async (_how, leave) => {
+    const script = `set -m; sh -c 'echo pid=$$; exec PAXOS_TUI run2 --sim --paused'; read _; echo shell; read _`;
+    const terminal = kept(openInShell(script, size));
+    // The emulator then ignores the mode, as GNU screen does by default.
+    for (const final of hasAlternateScreen ? [] : ['h', 'l'])
+      terminal.emulator.parser.registerCsiHandler({ prefix: '?', final }, ([mode]) => mode === 1049);
+    await terminal.until(/SAFE +run2[\s\S]*help/);
+    leave(terminal);
+    await terminal.until(/^/, () => terminal.written().includes('\u001b[?1049l'));
+    terminal.press('\n');
+    await terminal.until(/shell/);
+    const rows = terminal.screen().filter((row) => row !== '');
+    expect(rows.at(-1)).toBe('shell');
+    if (hasAlternateScreen) expect(rows[0]).toMatch(/^pid=/);
+    expect(rows.some((row) => row.includes('help'))).toBe(!hasAlternateScreen);
+  });
+});
+
 test.each([
   ['the dashboard', 'run2 --sim', /SAFE/],
   ['a client', 'client --config config.txt', /trying replica 2/],

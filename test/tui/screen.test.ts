@@ -110,6 +110,14 @@ describe('the terminal', () => {
     for (const sequence of sequences) expect(taken.split(`\u001b[${sequence}`).length).toBe(2);
   });
 
+  test('is left alone by a program that ends while it is suspended', () => {
+    const { screen, stdout } = enteredScreen();
+    screen.suspend();
+    stdout.take();
+    screen.restore();
+    expect(stdout.take()).toBe('');
+  });
+
   test('does not receive stray output, which is buffered until it is restored', () => {
     const { screen, stdout, stderr } = enteredScreen();
     stdout.take();

@@ -10,10 +10,13 @@ const [runtimeFolder = '', terminal] = process.argv.slice(2);
 let restoresTerminal = terminal !== undefined;
 let folder: string | null = null;
 
-/** What guard.sh writes. The shells of Windows set the console's input mode at each prompt themselves. */
-const leaveSequence = ['?2026l', '?1000l', '?1002l', '?1003l', '?1006l', '?2004l', '?7h', '0m', '?25h', '?1049l']
-  .map((mode) => `\u001b[${mode}`)
-  .join('');
+/**
+ * What guard.sh writes. It does not restore the console's input mode, which Node.js 22.17 and 24.2 and later change in a
+ * way that PowerShell does not undo. docs/install.md names this limit.
+ */
+const leaveSequence =
+  '\u001b[?2026l\u001b[?1000l\u001b[?1002l\u001b[?1003l\u001b[?1006l\u001b[?2004l\u001b[?7h\u001b[0m\u001b[?25h' +
+  '\u001b[?1049h\u001b[9999;1H\n\u001b[?1049l';
 
 const isRunFolder = (path: string): boolean =>
   dirname(path) === resolve(runtimeFolder) && /^run-./.test(basename(path));

@@ -87,8 +87,11 @@ done
 
 if [ -n "$terminal" ]; then
   # Ends synchronized output, turns off mouse reports and bracketed paste, turns on line wrapping, resets
-  # colours, shows the cursor, and returns to the main screen.
-  printf '\033[?2026l\033[?1000l\033[?1002l\033[?1003l\033[?1006l\033[?2004l\033[?7h\033[0m\033[?25h\033[?1049l' >&3 2>/dev/null
+  # colours, and shows the cursor.
+  printf '\033[?2026l\033[?1000l\033[?1002l\033[?1003l\033[?1006l\033[?2004l\033[?7h\033[0m\033[?25h' >&3 2>/dev/null
+  # Opens a new line below the last row, for a terminal without an alternate screen. Any other does that on its
+  # alternate screen, even if the program was suspended and had left it, and then returns to the main screen.
+  printf '\033[?1049h\033[9999;1H\n\033[?1049l' >&3 2>/dev/null
   [ -n "$modes" ] && stty "$modes" <&3 2>/dev/null
   # On a busy machine the dashboard may have set raw mode before the guard saved the modes. Then the usual
   # modes are set.

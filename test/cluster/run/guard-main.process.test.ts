@@ -23,7 +23,7 @@ test.each([
   mkdirSync(folder, { recursive: true });
   const input = `folder ${folder}\n${last}\n`;
   const { stdout } = await execa(process.execPath, [guardPath, runtimeFolder, 'terminal'], { input });
-  expect({ isRemoved: !existsSync(folder), isRestored: stdout.endsWith('\u001b[?1049l') }).toEqual({
+  expect({ isRemoved: !existsSync(folder), isRestored: stdout.endsWith('\u001b[9999;1H\n\u001b[?1049l') }).toEqual({
     isRemoved,
     isRestored,
   });
