@@ -316,3 +316,19 @@ test('a value of a broadcast is measured in bytes, and its refusal shows it as t
   const { code, stderr } = await runHere('sim', 'multicast', '--set', `clients.0.values=[${'é'.repeat(7_951)}]`);
   expect([code, stderr.slice(-200)]).toEqual([2, expect.stringContaining('at most 15900 bytes, found "ééé')]);
 });
+
+test.each([
+  ['run3', 'nodes.acceptors="3"', true],
+  ['multicast', 'clients=[{values: "3"}]', true],
+  ['run3', 'faults=[{at: 1s, restart: a1, wipe: "true"}]', true],
+  ['run3', 'nodes.acceptors="three"', false],
+  ['run3', 'faults=[{at: "1", kill: a1}]', false],
+])('the refusal of %s --set %s blames the quotes: %s', async (preset, setting, isBlamed) => {
+  const { code, stderr } = await runHere('sim', preset, '--set', setting);
+  expect([code, stderr.includes('Write it without the quotes')]).toEqual([2, isBlamed]);
+});
+
+test('sample input that replaces a setting of the user says so, and gives no other reason', async () => {
+  const { stderr } = await runHere('sim', 'multicast', '--set', 'values=0', '--set', 'clients=[{}]');
+  expect(stderr).toMatch(/^paxos-tui: --set values=0 gives the clients nothing to send, .* values=100\. .*\n$/);
+});

@@ -237,7 +237,15 @@ const scriptRefusals: readonly [what: string, from: string, to: string, reason: 
     '[[ 1 < 0 ]] || python3 condriver.py 1 &',
     ':14: "[[ 1 < 0 ]]" is outside the subset of bash that paxos-tui follows, so the run may differ; ' +
       'see docs/cluster-files.md\nrun.sh: as paxos-tui reads it, the script never starts process 1; ' +
-      'rewrite the lines above',
+      'rewrite the lines above so that they start each process directly, as in: python3 condriver.py 1 &',
+  ],
+  [
+    'a client in a window of its own',
+    'python3 clidriver.py 3 210 0 &',
+    'xterm -e python3 clidriver.py 3 210 0 &',
+    ':16: paxos-tui runs no programs, so it passes over "xterm -e python3 clidriver.py 3 210 0"\n' +
+      'run.sh: as paxos-tui reads it, the script never starts process 3; ' +
+      'rewrite the lines above so that they start each process directly, as in: python3 clidriver.py 3 42 0 &',
   ],
   ['a client without a value', '210 0', '', `:16: ${expectedClient} "clidriver.py 3"`],
   ['an id that is no number', '3 210', 'x 210', `:16: ${expectedClient} "clidriver.py x 210 0"`],

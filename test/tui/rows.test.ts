@@ -57,7 +57,8 @@ describe('a screen', () => {
     const headAt = (columns: number, rows: number, read: number): string =>
       headerRows(stateAt(columns, rows), factsOf(feed, { kind: 'recorded', readShare: () => read }), rows).join('\n');
     for (const rows of [1, 2, 3]) {
-      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ SAFE [ ·]+52 % read/);
+      for (const columns of [40, 80]) expect(headAt(columns, rows, 0.528)).toMatch(/ SAFE [ ·]+53 % read/);
+      expect(headAt(80, rows, 0.004)).toContain(' <1 % read');
       expect(headAt(80, rows, 1)).not.toContain('% read');
     }
   });

@@ -6,6 +6,7 @@ import { isScripted, type Preset } from '../../schema/preset.js';
 import type { ClusterSketch, HomeEntry } from '../../tui/state/menu.js';
 import type { PresetSetup } from '../../tui/state/start-panel.js';
 import { getOrAdd } from '../../collections/update.js';
+import { percentOf } from '../../views/words/percent.js';
 
 export type PresetSketches = ReadonlyMap<string, Pick<HomeEntry, 'sketch' | 'setup' | 'simulate'>>;
 
@@ -42,7 +43,7 @@ function setupOf(preset: Preset): PresetSetup {
   const lacksAcceptors = configuration.acceptors.length < (configuration.multicast?.acceptorsMax ?? 0);
   return {
     sizes: sizesOf(configuration),
-    lossPercent: Math.round(100 * lossRatio),
+    lossPercent: percentOf(lossRatio),
     pace,
     isScripted: isScripted(preset) || lacksAcceptors,
   };

@@ -70,7 +70,8 @@ export async function runSimCommand(
   const preset = withBugs(small === undefined ? loaded.preset : withoutNarration(small), quirks);
   const tooLarge = options.seeds === undefined && runModeOf(options) === 'plain' ? simulationSizeProblem(preset) : null;
   if (tooLarge !== null) return exitWithUsageError(tooLarge);
-  for (const warning of warningsBeforeRun(loaded.preset, preset, options)) printNotice(warning);
+  for (const warning of warningsBeforeRun(loaded.preset, preset, { ...options, set: loaded.set ?? options.set }))
+    printNotice(warning);
   if (options.shrink === true) return shrinkOneSeed(preset, options);
   if (options.seeds === undefined) return simulateOneSeed(preset, options, installation);
   const [{ simulateMany }, { presetSweep }] = await Promise.all([import('./seeds.js'), import('./preset-sweep.js')]);
@@ -115,13 +116,13 @@ async function mergeReportFiles(
  * Loads the preset. Its random settings are drawn with a fixed seed, so --seed does not change them.
  *
  * Some log and broadcast presets expect a user to type input. A simulation has no user, so we add sample input. Random
- * runs need no sample input: they generate their own requests.
+ * runs need no sample input: they generate their own requests. `set` has the user's settings that the sample leaves alone.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,
   { set, app, seeds, swarm, strokes }: SimCommandOptions,
   place: PresetsLocation,
-): Promise<PresetResult> {
+): Promise<PresetResult & { readonly set?: readonly string[] }> {
   const overrides = [...appSettings(app), ...set];
   const loaded = await loadPreset(nameOrPath, { ...place, overrides, seed: defaultSeed, warn: printNotice });
   if (!loaded.ok || decisionUnitOf(loaded.preset.configuration) === 'decree' || seeds !== undefined || swarm === true)
@@ -133,11 +134,20 @@ async function loadSimulatedPreset(
     return { ok: false, reason: `the preset "${nameOrPath}" ${reason}, so there is nothing to test; ${advice}` };
   }
   if (suggestedOverride === null || strokes === true) return loaded;
+  const keyOf = (override: string): string | undefined => override.split('=')[0];
+  const isReplaced = (override: string): boolean => keyOf(override) === keyOf(suggestedOverride);
+  const replaced = set.findLast(isReplaced);
+  const cause = replaced === undefined ? `the preset "${nameOrPath}" gives its` : `--set ${replaced} gives the`;
   printNotice(
-    `the preset "${nameOrPath}" gives its clients nothing to send, so this run adds sample input with ` +
+    `${cause} clients nothing to send, so this run adds sample input with ` +
       `--set ${shellQuoted([suggestedOverride])}. To change the input, give that option with your own values`,
   );
-  return loadPreset(nameOrPath, { ...place, overrides: [...overrides, suggestedOverride], seed: defaultSeed });
+  const sampled = await loadPreset(nameOrPath, {
+    ...place,
+    overrides: [...overrides, suggestedOverride],
+    seed: defaultSeed,
+  });
+  return { ...sampled, set: set.filter((override) => !isReplaced(override)) };
 }
 
 type SimCommandOptions = RunOptions & SimOptions;

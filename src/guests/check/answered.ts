@@ -15,6 +15,7 @@ import { shortenedText } from '../../checker/verdict/violations.js';
 import { canonicalJson, parseBody } from './operation.js';
 import { type FailedOutage, OutageWatch, servedCount } from './outages.js';
 import { askedProgram } from '../../views/trace/step.js';
+import { percentOf } from '../../views/words/percent.js';
 
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
 type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';
@@ -115,7 +116,7 @@ export class HostedAnswerTracker {
 
   #problemOfShare(availability = 0): string | null {
     if (this.#outcomeCounts.fulfilled >= availability * this.#requestCount) return null;
-    const wished = availability === 1 ? 'all requests' : `${Number((100 * availability).toFixed(3))} % of the requests`;
+    const wished = availability === 1 ? 'all requests' : `${percentOf(availability, 3)} % of the requests`;
     return `--availability requires ${wished} to succeed, even during faults`;
   }
 

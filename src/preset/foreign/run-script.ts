@@ -197,7 +197,10 @@ export function mistakesOfLaunches(
   if (misfits.length > 0) return misfits;
   const missing = processes.findIndex((_, id) => !launches.some((launch) => launch.id === id));
   if (!isFollowed && missing >= 0) {
-    const reason = `as paxos-tui reads it, the script never starts process ${missing}; rewrite the lines above`;
+    const command = processes[missing]?.isClient ? `clidriver.py ${missing} 42 0` : `condriver.py ${missing}`;
+    const reason =
+      `as paxos-tui reads it, the script never starts process ${missing}; ` +
+      `rewrite the lines above so that they start each process directly, as in: python3 ${command} &`;
     return [{ lineNumber: null, reason }];
   }
   return processes.flatMap(({ isClient, lineNumber }, id) =>

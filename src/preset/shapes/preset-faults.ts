@@ -23,6 +23,7 @@ import {
   sectionShape,
   slowedDownNote,
   wholeNumberShape,
+  quotesAdvice,
 } from './quantities.js';
 
 /** Maximum number of nodes in each role. Clients count as a role. */
@@ -290,7 +291,9 @@ export function plannedFaultShape(protocol: Protocol) {
     ),
     v.check(
       ({ restart, wipe = false }) => restart === undefined || typeof wipe === 'boolean',
-      ({ input }) => `beside "restart", "wipe" must be true or false, found ${quote(input.wipe)}`,
+      ({ input }) =>
+        `beside "restart", "wipe" must be true or false, found ${quote(input.wipe)}` +
+        quotesAdvice({ input: input.wipe, expected: 'boolean' }),
     ),
     v.check(
       (fault) => actionKeysOf(fault).length === 1,

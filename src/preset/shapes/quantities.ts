@@ -11,8 +11,19 @@ import { nearestName } from '../../views/words/nearest.js';
 import { durationMsOf, durationPattern, parseDelayRange } from '../../faults/grammar/fault-grammar.js';
 
 /** Creates the error text "expected ..., found ...". The location in the file and the key's path are added later. */
-export const expectedMessage = (what: string) => (issue: { readonly input: unknown }) =>
-  `expected ${what}${foundText(issue.input)}`;
+export const expectedMessage = (what: string) => (issue: Issue) =>
+  `expected ${what}${foundText(issue.input)}${quotesAdvice(issue)}`;
+
+/** `expected` names the types that a shape takes, such as "number" or "(number | Array)". */
+type Issue = { readonly input: unknown; readonly expected?: string | null };
+
+/** Quotes make a text of a number, and of true and false. */
+export function quotesAdvice({ input, expected }: Issue): string {
+  if (typeof input !== 'string') return '';
+  const isNumber = /^\d+$/.test(input) && expected?.includes('number');
+  const isBoolean = /^(?:true|false)$/.test(input) && expected?.includes('boolean');
+  return isNumber || isBoolean ? '. Write it without the quotes, which make it a text' : '';
+}
 
 /** Empty for a missing key, which has no value to quote. */
 const foundText = (input: unknown): string => (input === undefined ? '' : `, found ${quote(input)}`);

@@ -14,6 +14,7 @@ import { type FrameTab, frameTop, type TitlePart } from './frame.js';
 import type { ListPane } from '../state/view.js';
 import type { OlderItems } from '../state/whole-run.js';
 import type { ListWindow } from '../state/list-window.js';
+import { formatShare } from '../../views/words/percent.js';
 
 /** What every pane needs to paint itself. */
 export type PaneOptions = {
@@ -149,7 +150,7 @@ export function listTitleParts(
           paint: accent,
         },
     ...notes,
-    progress === null ? null : { text: `searching older ${itemNoun}s: ${Math.floor(100 * progress)} %`, paint: warn },
+    progress === null ? null : { text: `searching older ${itemNoun}s: ${formatShare(progress)}`, paint: warn },
     search === '' ? null : { text: `search: ${search} (n, N)`, paint: accent },
     hint === '' ? null : { text: hint, paint: dim },
   ];

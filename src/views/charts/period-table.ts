@@ -6,6 +6,7 @@ import { formatClock, formatExactClock, formatThousands } from '../words/words.j
 import { changesText, lookOf } from './marks.js';
 import type { Period } from './period.js';
 import { dim, type Toned } from './toned.js';
+import { formatShare, percentOf } from '../words/percent.js';
 
 export const periodsTitle = 'What happened from each change to the next';
 
@@ -170,12 +171,10 @@ function pauseCell({ longestPauseMs, isPauseGrowing }: Period, { isCounted }: Ta
 }
 
 function lostPercent({ lost, arrived }: Period): number | null {
-  return lost + arrived === 0 ? null : (100 * lost) / (lost + arrived);
+  return lost + arrived === 0 ? null : percentOf(lost / (lost + arrived), 3);
 }
 
-function lostCell(period: Period): Toned {
-  const percent = lostPercent(period);
-  if (percent === null) return dim('–');
-  if (percent === 0) return { text: '0 %', tone: 'plain' };
-  return { text: percent < 1 ? '<1 %' : `${Math.round(percent)} %`, tone: 'bad' };
+function lostCell({ lost, arrived }: Period): Toned {
+  if (lost + arrived === 0) return dim('–');
+  return { text: formatShare(lost / (lost + arrived)), tone: lost === 0 ? 'plain' : 'bad' };
 }

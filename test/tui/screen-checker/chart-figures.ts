@@ -153,5 +153,6 @@ function pauseText({ longestPause }: TableRow): string {
 function lossText({ lostCount, arrivedCount }: TableRow): string {
   if (lostCount + arrivedCount === 0) return '–';
   const percent = (100 * lostCount) / (lostCount + arrivedCount);
+  if (percent > 99 && percent < 100) return '>99 %';
   return percent > 0 && percent < 1 ? '<1 %' : `${Math.round(percent)} %`;
 }

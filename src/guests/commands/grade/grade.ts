@@ -18,6 +18,7 @@ import {
   formatGrades,
 } from './report.js';
 import { type BusyTime, measureOtherLoad } from '../../hosted.js';
+import { formatShare } from '../../../views/words/percent.js';
 
 export type GradeOptions = {
   readonly csv?: string;
@@ -275,7 +276,7 @@ export async function runWithRetries({
 function tooBusyAttempt(attempt: Attempt, { busyMs, passedMs }: BusyTime): Attempt {
   const reason =
     'no verdict, because other software was slowing this machine down ' +
-    `during ${Math.round((100 * busyMs) / passedMs)}% of the test. This result does not count: ${attempt.reason}`;
+    `during ${formatShare(busyMs / passedMs)} of the test. This result does not count: ${attempt.reason}`;
   return { ...attempt, state: 'too busy', reason };
 }
 

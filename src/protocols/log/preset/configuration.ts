@@ -12,6 +12,7 @@ import { endSessionCommand } from '../core/state-machine.js';
 import type { Workload } from '../../../paxos/settings/workload.js';
 import type { ClientPlan } from '../../../schema/preset.js';
 import { operationsMax, type LogShape } from './shape.js';
+import { percentOf } from '../../../views/words/percent.js';
 
 /** Returns the nodes of a checked preset. Ids are assigned in ascending order: replicas, joining nodes, clients. */
 export function logClusterLayoutOf(shape: LogShape): ClusterLayout {
@@ -99,10 +100,10 @@ export function problemOfClients(shape: LogShape): Problem | null {
   for (const [index, client] of shape.clients.entries()) {
     const path = ['clients', index];
     const { load } = client;
-    if (load !== undefined && !Number.isInteger(Math.round(load.reads * 1e6) / 1e4)) {
+    if (load !== undefined && !Number.isInteger(percentOf(load.reads))) {
       return {
         path: [...path, 'load', 'reads'],
-        text: `expected a percentage without decimals, found ${Math.round(load.reads * 1e6) / 1e4}%`,
+        text: `expected a percentage without decimals, found ${percentOf(load.reads)}%`,
       };
     }
     const operations = operationCountOf(client);

@@ -5,6 +5,7 @@ import { createProgressLine } from '../../../cli/output/progress-line.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import type { Shrink, ShrunkRun } from '../lab/search.js';
 import { shrinkEventsMax, ShrinkProgress } from '../lab/shrink.js';
+import { formatShare } from '../../../views/words/percent.js';
 
 /** Why a shorter run may exist; null if every attempt was made. */
 export type ShrinkEnd = 'interrupted' | 'budget' | null;
@@ -39,6 +40,6 @@ export async function watchShrinking(
 
 function progressText({ shortest, eventsSpent }: ShrinkProgress): string {
   const size = shortest === null ? '' : `${formatQuantity(shortest.count, shortest.unit)} left, `;
-  const percent = Math.min(100, Math.floor((100 * eventsSpent) / shrinkEventsMax));
-  return `shrinking: ${size}${percent} % of the budget used; ctrl-c keeps this run`;
+  const used = formatShare(Math.min(1, eventsSpent / shrinkEventsMax));
+  return `shrinking: ${size}${used} of the budget used; ctrl-c keeps this run`;
 }
