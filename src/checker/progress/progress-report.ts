@@ -48,7 +48,7 @@ export class ProgressReport {
     if (alone !== undefined)
       return { state: 'not judged', text: `${waitText(alone.waiting.map(this.#label), alone)}, and others get theirs` };
     const text = isOwed
-      ? `the run ended with work under way (${who}), before the time limit was up`
+      ? `the run ended with work under way (${who}), too soon to tell whether it was stuck`
       : `${who}, but the cluster may lack something that it needs`;
     return { state: 'not judged', text };
   }

@@ -65,6 +65,8 @@ export type WatchContext = {
   readonly isRecorded?: boolean;
   /** Whether to print nothing. */
   readonly isSilent?: boolean;
+  /** The `elapsedMs` for the result at the shutdown, which the caller may set later. By default, that record's time. */
+  readonly shutdownMs?: number | undefined;
 };
 
 type FatalError = { readonly sentence: string; readonly exitCode: number };
@@ -138,7 +140,7 @@ export function watchSession(
     const isWhole = options.json === true || options.logLevel === 'debug';
     const shown: TraceRecord[] = [];
     for (const record of records) {
-      if (isShutdown(record)) beforeEnd ??= resultAt(lastAtMs);
+      if (isShutdown(record)) beforeEnd ??= resultAt(watchContext.shutdownMs ?? lastAtMs);
       if (isWhole || beforeEnd === null || !isRequestedExit(record)) shown.push(record);
       if (record.kind === 'process') ownFault ??= fatalErrorIn(record, preset);
       judge.fold(record);

@@ -115,7 +115,7 @@ async function judgeCluster(
     settle = resolve;
   });
   let cancelLastWatch: (() => void) | null = null;
-  const watchContext = { isCutShort: false };
+  const watchContext: { isCutShort: false; shutdownMs?: number } = { isCutShort: false };
   const watch = watchSession(cluster, options, watchContext, (watch) => {
     const isViolated = watch.verdict().state === 'violated';
     if (isViolated) keptPath ??= options.record ?? cluster.keepTrace(null);
@@ -140,21 +140,24 @@ async function judgeCluster(
     await Promise.race([over, cluster.ended, interruption.firstSignal]);
     cancelLimit();
   }
-  const known = watch.result(elapsedMs());
+  const endMs = elapsedMs();
+  const atEnd = watch.result(endMs);
+  const isStale = atEnd.expectation.state === 'held' && endMs >= withinMs && cluster.isBehind();
+  const isUnsettled = isStale || (atEnd.expectation.state !== 'held' && endMs >= withinMs);
   // The outcome may have come in time, in records that are still unread. At time 0, no deadline has passed.
-  const isUnread = known.expectation.state === 'failed' && cluster.isBehind();
-  const last = isUnread ? watch.result(0) : known;
-  // Nor has a protocol run out of time that shows nothing to wait for.
-  const isUnknown = (watchesOn || isUnread) && last.expectation.state === 'open';
-  let result = isUnknown ? asUnknown(last) : last;
-  const isStale = result.expectation.state === 'held' && elapsedMs() >= withinMs && cluster.isBehind();
+  const isUnread = atEnd.expectation.state === 'failed' && cluster.isBehind();
+  const judgedMs = isUnread ? 0 : endMs;
+  watchContext.shutdownMs = judgedMs;
+  const closingResult = (): RunResult => {
+    const last = watch.result(judgedMs);
+    // Nor has a protocol run out of time that shows nothing to wait for.
+    return (watchesOn || isUnread) && last.expectation.state === 'open' ? asUnknown(last) : last;
+  };
+  let result = closingResult();
   const isJudged = hasClusterStarted(start) && interruption.receivedSignal() === null;
+  const printsExpectation = isJudged && options.json !== true;
   watch.flush();
-  if (isJudged && options.json !== true) printExpectation(result);
-  if (isJudged && isUnread && isUnknown) {
-    const advice = fewerRecordsAdvice({ preset, url: cluster.url });
-    printNotice(`the time is up, but the checker or the reader of the output has not kept up with the nodes${advice}`);
-  }
+  if (printsExpectation && !isUnsettled) printExpectation(result);
   // An interrupted run gets no verdict, so it need not wait for a checker that is behind.
   void interruption.firstSignal.then(() => {
     if (!cluster.isBehind()) return;
@@ -166,8 +169,9 @@ async function judgeCluster(
 
   watch.flush();
   const verdict = watch.finish();
-  // The records that were unread at the time limit may have undone the outcome.
-  if (isStale && watch.result(null).expectation.state !== 'held') result = asUnknown(watch.result(null));
+  // The records that were on their way at the time limit may have brought the outcome, or undone it.
+  if (isUnsettled) result = closingResult();
+  if (isStale && result.expectation.state !== 'held') result = asUnknown(result);
   if (keptPath !== null) {
     const names = new Set(verdict.violations.map(({ property }) => property));
     printNotice(
@@ -179,6 +183,11 @@ async function judgeCluster(
   if (typeof start !== 'string' && !start.ok) {
     printNotice(start.reason);
     return exitCodes.fatalError;
+  }
+  if (printsExpectation && isUnsettled) printExpectation(result);
+  if (isUnread && result.expectation.state === 'unknown') {
+    const advice = fewerRecordsAdvice({ preset, url: cluster.url });
+    printNotice(`the time is up, but the checker or the reader of the output has not kept up with the nodes${advice}`);
   }
   printResult(verdict, result, liveSeedText(preset.seed), options);
   if (verdict.state !== 'violated')
