@@ -1,4 +1,5 @@
 /** Copies text with the programs that know whether they succeeded: the system's own, and tmux. */
+import { childProcessFolder } from './working-folder.js';
 
 type CopyProgram = { readonly command: readonly [string, ...string[]]; readonly encoding?: 'utf16le' };
 
@@ -62,6 +63,7 @@ async function copyWithFirst(programs: readonly CopyProgram[], text: string): Pr
     const [program, ...words] = command;
     const { execa } = await import('execa'); // Loaded here, since the first screen does not need it.
     const { failed } = await execa(program, words, {
+      cwd: childProcessFolder(),
       input: Buffer.from(text, encoding),
       // pbcopy takes the encoding from the locale.
       env: program === 'pbcopy' ? { LC_ALL: 'en_US.UTF-8' } : {},

@@ -297,7 +297,7 @@ test.each(testSeeds(40))(
     const { preset, records } = await simulatedRun(random);
     const schedule = new Schedule(random);
     const options = {
-      workerPath: '',
+      workerPath: process.execPath, // Any file that exists, since no process is started.
       guardPath: '',
       programVersion: 'test',
       pace: 'full',

@@ -8,7 +8,7 @@ import { internalErrorText } from '../../system/internal-error.js';
 import { canSendSignals } from '../../system/platform.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { printNotice } from './say.js';
-import { errorReason } from '../../system/system-reason.js';
+import { errorReason, isWorkingFolderError } from '../../system/system-reason.js';
 
 export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
@@ -40,6 +40,10 @@ const isTerminalGone = (): boolean => terminalDescriptors.some((descriptor) => !
  */
 export function exitWithError(error: unknown): never {
   if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
+  if (isWorkingFolderError(error)) {
+    process.once('exit', () => printNotice(errorReason(error)));
+    exitProcess(exitCodes.badInput);
+  }
   const isTheirs = isUserCodeError(error);
   process.once('exit', () => {
     printNotice(isTheirs ? error.message.replaceAll(/\s*\n\s*/g, ' ') : `internal error: ${internalErrorText(error)}`);

@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { shellQuoted } from '../../views/words/words.js';
+import { isInFolder, workingFolder } from '../../system/working-folder.js';
 
 type Launch = {
   /** The real path of dist/main.js. */
@@ -10,30 +11,20 @@ type Launch = {
   readonly env: NodeJS.ProcessEnv;
 };
 
-export function findOwnCommand({ mainPath, isClone, env }: Launch, folder: string = workingFolder()): string {
+/** No absolute path begins with a dot, so in a deleted folder the command gets the whole path. */
+export function findOwnCommand({ mainPath, isClone, env }: Launch, folder: string = workingFolder() ?? '.'): string {
   const root = path.join(mainPath, '../..');
   const onPath = (env.PATH ?? '')
     .split(path.delimiter)
     .map((folder) => path.join(folder, 'paxos-tui'))
     .find((file) => existsSync(file));
   // Some package managers install a wrapper script, which cannot be traced to its package.
-  if (onPath !== undefined && (!isClone || contains(root, realpathSync(onPath)))) {
+  if (onPath !== undefined && (!isClone || isInFolder(root, realpathSync(onPath)))) {
     // npm puts node_modules/.bin on our PATH, but the user's shell does not have it.
     return path.basename(path.dirname(onPath)) === '.bin' ? 'npx paxos-tui' : 'paxos-tui';
   }
   // Unlike `npm start`, npx needs no `--`, and prints nothing of its own into a pipe.
-  if (isClone && env.npm_command !== undefined && contains(root, folder)) return 'npx paxos-tui';
-  const file = contains(folder, mainPath) ? path.relative(folder, mainPath) : mainPath;
+  if (isClone && env.npm_command !== undefined && isInFolder(root, folder)) return 'npx paxos-tui';
+  const file = isInFolder(folder, mainPath) ? path.relative(folder, mainPath) : mainPath;
   return shellQuoted(['node', file.replaceAll(path.sep, '/')]);
 }
-
-function workingFolder(): string {
-  try {
-    return process.cwd();
-  } catch {
-    return '.'; // The folder has been deleted. No absolute path begins with a dot, so the command gets the whole path.
-  }
-}
-
-const contains = (folder: string, inner: string): boolean =>
-  path.join(inner, path.sep).startsWith(path.join(folder, path.sep));

@@ -24,6 +24,8 @@ import type { SimulationStart } from './simulation.js';
 import type { Session } from '../../schema/session.js';
 import { needsComputerText } from '../../system/platform.js';
 import { loadSettingWarnings } from '../basics/set-warnings.js';
+import { customApp } from '../../protocols/log/core/apps/custom.js';
+import { goneFileProblem, workingFolder } from '../../system/working-folder.js';
 
 type PresetTarget = Extract<HomeTarget, { type: 'preset' }>;
 
@@ -77,6 +79,10 @@ export function createTargetOpener(
       installation,
     );
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
+    // The workers load the state machine from where it was when the program began.
+    const app = !isSimulated && loaded.preset.configuration.log?.app === 'custom' ? customApp()?.file : null;
+    const gone = goneFileProblem(Object.keys(app?.digests ?? {}));
+    if (gone !== null) return { ok: false, reason: `${gone}; put it back, or start paxos-tui again` };
     const unused = await loadSettingWarnings(loaded.preset, optionsFor(to).set, { isSimulated, hasDashboard: true });
     const warning = [presetWarningOf(loaded.preset) ?? fileWarnings, unused].flat().join('. ') || null;
     const start = async (): Promise<OpenRunResult> => {
@@ -142,6 +148,7 @@ export function createTargetOpener(
 
   return {
     async open(to) {
+      workingFolder(); // The user's file is looked for under the folder's present name.
       switch (to.type) {
         case 'preset':
           return openPreset(options.sim === true && to.isComplete !== true ? { ...to, isSimulated: true } : to);

@@ -1,4 +1,5 @@
 /** Starts the dashboard on its home screen, on a preset, or on a session that is already open. */
+import { existsSync } from 'node:fs';
 import { listPresets } from '../../preset/list.js';
 import { presetForMissingScript } from '../../preset/load.js';
 import { loadRun } from '../basics/load-run.js';
@@ -73,6 +74,8 @@ export const showPlayground = (
   installation: Installation,
 ): Promise<number> => startDashboard(content, null, options, installation);
 
+const movedProgramText = "paxos-tui's own folder has been moved or deleted. Put it back, or start paxos-tui again.";
+
 /** Starts the dashboard. `named` is the preset given on the command line, or null. */
 async function startDashboard(
   initialContent: InitialContent,
@@ -93,14 +96,20 @@ async function startDashboard(
   const targets = createTargetOpener(named, options, installation, (session) => {
     idle = watchFaults(session);
   });
+  const homeEntries = builtInEntries(presets, sketches);
+  // The program loads its parts when they are needed, which fails once its own folder has been renamed.
+  const isMoved = (): boolean => installation.computer !== null && !existsSync(installation.workerPath);
+  const listRunningClusters = installation.computer?.listRunningClusters;
   const code = await showDashboard({
     initialContent,
-    homeEntries: builtInEntries(presets, sketches),
-    loadHomeEntries: () => loadAllEntries(presets, installation),
-    listRunningClusters: installation.computer?.listRunningClusters,
-    openTarget: targets.open,
-    runSaver: async (wish, run) =>
-      (await import('./run-saver.js')).createRunSaver(installation, targets.runOverridesOf)(wish, run),
+    homeEntries,
+    loadHomeEntries: async () => (isMoved() ? homeEntries : loadAllEntries(presets, installation)),
+    listRunningClusters: listRunningClusters && (async () => (isMoved() ? [] : listRunningClusters())),
+    openTarget: async (to) => (isMoved() ? { ok: false, reason: movedProgramText } : targets.open(to)),
+    runSaver: async (wish, run) => {
+      if (isMoved()) return { isSaved: false, text: movedProgramText };
+      return (await import('./run-saver.js')).createRunSaver(installation, targets.runOverridesOf)(wish, run);
+    },
     loadBugPage: async (bug) =>
       (await import('../scenarios/broken-version-page.js')).brokenVersionPage(bug, installation),
     asciiBorders: isAsciiWanted(options),

@@ -25,6 +25,7 @@ import { RunningTime } from '../../views/trace/running-time.js';
 import { formatList, formatQuantity, shellQuoted } from '../../views/words/words.js';
 import type { Installation } from '../basics/installation.js';
 import { isProtocolFile } from '../basics/run-options.js';
+import { workingFolder } from '../../system/working-folder.js';
 
 type PlayedRun = Parameters<RunSaver>[1];
 
@@ -207,7 +208,7 @@ function leftOutText(
 }
 
 function commandOf({ location }: NewFile, { configuration }: Preset, isSimulated: boolean): string {
-  const isHere = path.dirname(location) === process.cwd();
+  const isHere = path.dirname(location) === workingFolder();
   const app = configuration.log?.app === 'custom' ? customApp()?.file?.path : undefined;
   const options = [...(app === undefined ? [] : ['--app', app]), ...(isSimulated ? ['--sim'] : [])];
   return `${ownCommand} ${shellQuoted([isHere ? `./${path.basename(location)}` : location, ...options])}`;

@@ -4,12 +4,15 @@ import { findRunningClusters } from '../../cluster/run/run-folder.js';
 import { readRunRecord } from '../../recording/read.js';
 import type { HomeEntry } from '../../tui/state/menu.js';
 import { listLocalFiles, listSavedRecordings } from './saved-files.js';
+import { workingFolder } from '../../system/working-folder.js';
 
 export async function listUserEntries(): Promise<readonly HomeEntry[]> {
+  // A deleted folder has no path, and lists as empty.
+  const folder = workingFolder();
   const [clusters, own, recordings] = await Promise.all([
     runningClusterEntries(),
-    listLocalFiles(process.cwd()),
-    listSavedRecordings(process.cwd()),
+    listLocalFiles(folder ?? '.'),
+    listSavedRecordings(folder ?? '.'),
   ]);
   const now = new Date();
   return [
@@ -30,7 +33,7 @@ export async function listUserEntries(): Promise<readonly HomeEntry[]> {
       group: '',
       name: '',
       title: `${preset.name}, ${timeText(savedAt, now)}`,
-      teaches: [preset.title, path.relative(process.cwd(), file)],
+      teaches: [preset.title, folder === null ? file : path.relative(folder, file)],
       target: { type: 'recording', file } as const,
     })),
   ];

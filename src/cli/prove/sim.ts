@@ -116,7 +116,9 @@ async function mergeReportFiles(
  * Loads the preset. Its random settings are drawn with a fixed seed, so --seed does not change them.
  *
  * Some log and broadcast presets expect a user to type input. A simulation has no user, so we add sample input. Random
- * runs need no sample input: they generate their own requests. `set` has the user's settings that the sample leaves alone.
+ * runs need no sample input: they generate their own requests.
+ *
+ * `set` has the user's settings that the sample input leaves alone.
  */
 async function loadSimulatedPreset(
   nameOrPath: string,

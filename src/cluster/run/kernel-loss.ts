@@ -7,6 +7,7 @@ import { type MulticastGroup, groupNames } from '../../paxos/settings/groups.js'
 import type { FaultRule } from '../../faults/settings.js';
 import type { Preset } from '../../schema/preset.js';
 import { posixProblem } from '../../system/platform.js';
+import { childProcessFolder } from '../../system/working-folder.js';
 
 /** A firewall rule. The clean-up process (guard.sh) gets the same data, so that it can remove the rule. */
 export type KernelDropRule = MulticastGroup & {
@@ -62,7 +63,7 @@ async function runIptables(verb: '-I' | '-D', { address, port, probabilityText }
   const chance = ['-m', 'statistic', '--mode', 'random', '--probability', probabilityText, '-j', 'DROP'];
   // iptables is in /sbin, which the PATH of a user with sudo may not contain.
   const env = { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin` };
-  const options = { env, stdin: 'ignore', timeout: 10_000, reject: false } as const;
+  const options = { env, cwd: childProcessFolder(), stdin: 'ignore', timeout: 10_000, reject: false } as const;
   const { execa } = await import('execa'); // Loaded here, since few runs need it.
   const { failed, code, stderr, shortMessage } = await execa(
     'iptables',

@@ -5,13 +5,14 @@ import { notRespondingAfterMs } from '../../views/words/not-responding.js';
 import type { WorkerLink } from '../hub/hub.js';
 import type { RecordSource } from '../run/record-merge.js';
 import type { RollCall } from './roll-call.js';
+import type { MissedRecordsCause } from '../../views/words/missed-records.js';
 
 export type WorkerRecordsOptions = {
   readonly rollCall: RollCall;
   /** How many records the worker has sent, or should have. */
   dueCount(): number;
   /** Is called at most once, when the trace has reached the place of the first missing record. */
-  onMissing(): void;
+  onMissing(cause: MissedRecordsCause): void;
   /** Whether the worker is paused or ending at our request, which explains its silence. */
   mayBeSilent(): boolean;
   /** Is called when the worker stops responding, and when it answers again. */
@@ -40,6 +41,8 @@ export class WorkerRecords {
   #earlierDueCount = 0;
   #nextSequence = 0;
   #missesRecords = false;
+  /** Whether a link has broken since the latest record. */
+  #hasLinkBroken = false;
 
   constructor(
     private readonly options: WorkerRecordsOptions,
@@ -76,6 +79,11 @@ export class WorkerRecords {
     this.#calledAtMs = 0;
   }
 
+  /** Records that turn out to be missing next were lost with that link. */
+  noteBrokenLink(): void {
+    this.#hasLinkBroken = true;
+  }
+
   /** From now on, the merge waits for this worker. Call it before the worker starts its protocol, or is resumed. */
   expect(): void {
     this.#source.isAwaited = true;
@@ -103,6 +111,7 @@ export class WorkerRecords {
     this.noteSignOfLife();
     for (const [index, record] of records.entries()) {
       if (record.sequence > this.#nextSequence) this.#noteMissing();
+      this.#hasLinkBroken = false;
       this.#nextSequence = record.sequence + 1;
       this.#source.addRecord(record, lines[index] ?? '');
     }
@@ -182,7 +191,8 @@ export class WorkerRecords {
   }
 
   #noteMissing(): void {
-    if (!this.#missesRecords) this.#source.addCall(this.watermarkMs, this.options.onMissing);
+    const cause = this.#hasLinkBroken ? 'broken link' : 'slow reader';
+    if (!this.#missesRecords) this.#source.addCall(this.watermarkMs, () => this.options.onMissing(cause));
     this.#missesRecords = true;
   }
 }

@@ -6,8 +6,15 @@ import { formatSeconds } from './words.js';
 export const recordedPartText = ({ untilMs, reason }: RecordedPart): string =>
   `the recording ends at ${formatSeconds(untilMs)} s, because ${reason}`;
 
-export const missedRecordsText = (label: string): string =>
-  `${label} could not report all its events, since the checker or the reader of the output did not keep up`;
+const causeTexts = {
+  'slow reader': 'the checker or the reader of the output did not keep up',
+  'broken link': 'its link to paxos-tui broke',
+};
+
+export type MissedRecordsCause = keyof typeof causeTexts;
+
+export const missedRecordsText = (label: string, cause: MissedRecordsCause): string =>
+  `${label} could not report all its events, since ${causeTexts[cause]}`;
 
 /** The end of a sentence about missed records. It is empty unless the run is live, and has a lower trace level. */
 export function fewerRecordsAdvice({ preset, url, byHand }: Pick<RunStartRecord, 'preset' | 'url' | 'byHand'>): string {

@@ -51,6 +51,9 @@ export function refuseToWrite(): never {
   throw Object.assign(new Error('a web page cannot write files'), { code: 'EROFS' });
 }
 
+/** A page has no links, and its folder has no other name. */
+export const realpathSync = { native: (file: string): string => path.resolve(file) };
+
 export const constants = { W_OK: 2 };
 export {
   refuseToWrite as accessSync,
