@@ -137,7 +137,7 @@ describe.each([
     // The emulator then ignores the mode, as GNU screen does by default.
     for (const final of hasAlternateScreen ? [] : ['h', 'l'])
       terminal.emulator.parser.registerCsiHandler({ prefix: '?', final }, ([mode]) => mode === 1049);
-    await terminal.until(/SAFE +run2[\s\S]*help/);
+    await terminal.until(/SAFE +run2[\s\S]*─/);
     leave(terminal);
     await terminal.until(/^/, () => terminal.written().includes('\u001b[?1049l'));
     terminal.press('\n');
@@ -145,7 +145,7 @@ describe.each([
     const rows = terminal.screen().filter((row) => row !== '');
     expect(rows.at(-1)).toBe('shell');
     if (hasAlternateScreen) expect(rows[0]).toMatch(/^pid=/);
-    expect(rows.some((row) => row.includes('help'))).toBe(!hasAlternateScreen);
+    expect(rows.some((row) => row.includes('─'))).toBe(!hasAlternateScreen);
   });
 });
 
