@@ -3,7 +3,7 @@
  * Each card keeps its form and its row.
  */
 import type { PictureColumn } from './model.js';
-import { columns, type Stack, type Stacking } from './stacks.js';
+import type { Stack, Stacking } from './stacks.js';
 
 export type Widths = { readonly [Part in PictureColumn | `${PictureColumn}Wire` | 'margin']: number };
 
@@ -22,7 +22,8 @@ export const wireEndsWidth = 2;
 export function withValueRoom(widths: Widths, { bands, free }: Stacking): Widened {
   const stacks = (column: PictureColumn): readonly Stack[] =>
     free?.column === column ? free.stacks : bands.flatMap((band) => band[column]);
-  const [left = [], right = []] = columns.map(stacks);
+  const left = stacks('left');
+  const right = stacks('right');
   const leftSpare = spareOf(widths.leftWire, left);
   const rightSpare = spareOf(widths.rightWire, right);
   for (let limit = limitMax; limit > 0; limit--) {

@@ -7,7 +7,7 @@ import type { TraceRecord } from '../../../src/schema/trace.js';
 import { cardAt, decisionsIn, isTickedInTitle } from './decided.js';
 import { columnsOf, type Figure, type Frame, rule, sliceColumns } from './reading.js';
 
-export const wholeKind = 'card: whole value';
+const wholeKind = 'card: whole value';
 
 const valueWidthMax = 12;
 const commandWidthMax = 16;
