@@ -15,9 +15,12 @@ type FrameHandler = (text: string) => number | undefined;
 export const inboxBounds = {
   /** A socket with more waiting bytes is not read. This is several slices, so that no socket runs dry within a turn. */
   socketBytes: 1024 * 1024,
-  /** But all are read while fewer bytes than this wait in all. */
+  /** A socket is read even beyond `socketBytes` as long as all queues together hold no more than this. */
   sharedBytes: 0,
-  /** So many more are taken after `readToEnd`, before the connection is ended. A viewer's full outbox fits. */
+  /**
+   * How many bytes a queue may hold beyond `sharedBytes` before its connection is closed. This limits a socket that is
+   * no longer paused, after `readToEnd`. It is large enough for all that the hub may have queued for a viewer.
+   */
   lastBytes: 64 * 1024 * 1024,
 };
 export const sliceBytes = 256 * 1024;
@@ -96,7 +99,10 @@ export class FrameQueue {
   /** Like `closed`, but only when no frame waits any more. */
   readonly finished: Promise<number>;
   receivedCount = 0;
-  /** The time of the last handled record. If the queue was empty since, the time at which the next frame arrived. */
+  /**
+   * How far this queue has got; the inbox serves the lowest value first. It is the time of the last handled record, or
+   * the arrival time of a frame that found the queue empty.
+   */
   handledUntilMs = 0;
   /** Whether the handler can take a frame. */
   hasRoom = (): boolean => true;

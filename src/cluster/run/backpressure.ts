@@ -1,7 +1,10 @@
 /** Tells the sources of a run's records, its sockets and pipes, whether a listener is full. They read nothing then. */
 import type { Readable } from 'node:stream';
 
-/** Node.js reads up to 2 MiB from a pipe in one turn of the event loop. After a chunk of this size, the rest waits. */
+/**
+ * After a chunk of at least this size, a pipe is paused until a later turn of the event loop. Otherwise Node.js would
+ * read up to 2 MiB from it in one turn.
+ */
 const longChunkBytes = 16 * 1024;
 
 export class Backpressure {
@@ -37,7 +40,10 @@ export class Backpressure {
     for (const read of this.#waiting.splice(0)) setImmediate(read);
   }
 
-  /** Waits for no listener from now on. Call it when the sources end, so that what they have left is bounded. */
+  /**
+   * Turns backpressure off for good. Call it only when the sources are ending: they have a limited amount left, so it
+   * is safe to read it all without waiting for the listeners.
+   */
   lift(): void {
     this.#isLifted = true;
     for (const listener of this.#full.keys()) this.forget(listener);

@@ -12,13 +12,19 @@ export const mergeBounds = {
   /** A source with so many waiting records or characters is full, and its further frames stay in the inbox. */
   records: 2_000,
   characters: 2 * 1024 * 1024,
-  /** A listener can say that it is full after so many records. */
+  /** The most records in one batch. A listener can report that it is full only between batches. */
   batchRecords: 500,
 };
 
-/** Listeners may be slow, so sockets and planned faults get their turn after this time. */
+/**
+ * How long the merge may pass on records before it yields to the event loop. Listeners may be slow, and must not hold
+ * up sockets and planned faults.
+ */
 export const sliceMs = 8;
-/** A slice can end only between two batches, and one long record may hold hundreds of operations to check. */
+/**
+ * A batch also ends once it has this many characters. The merge can yield only between batches, and one long record may
+ * hold hundreds of operations to check.
+ */
 const batchCharacters = 32 * 1024;
 
 type MergeOptions = {
@@ -31,11 +37,14 @@ type Entry =
   | { readonly atMs: number; readonly record: NodeRecord; readonly line: string }
   | { readonly atMs: number; readonly record: null; readonly call: () => void };
 
-/** What one process has reported, and waits for its turn. Call `RecordMerge.advance` after a change. */
+/** The queue of one process's records that wait to be merged. Call `RecordMerge.advance` after a change. */
 export class RecordSource {
   /** While `isAwaited`: every record that is still to come has atMs >= watermarkMs. */
   watermarkMs = 0;
-  /** False while the process makes no records, or is left behind. */
+  /**
+   * Whether the merge waits for this source's watermark. False while the process makes no records, as in its pause, or
+   * has not answered a roll call in time.
+   */
   isAwaited = false;
   /** Set once nothing more will be added. */
   isClosed = false;
@@ -96,7 +105,7 @@ export class RecordMerge {
     return newestAtMs;
   }
 
-  /** The time of the record that waits only for the listeners; infinite if none does. */
+  /** The time of the oldest entry that is ready to be passed on, and so waits only for the listeners. Else infinity. */
   get blockedFromMs(): number {
     return this.#earliest()?.entries[0]?.atMs ?? Number.POSITIVE_INFINITY;
   }
@@ -114,10 +123,11 @@ export class RecordMerge {
     this.advance();
   }
 
-  /** Passes on what has its turn. */
+  /** Passes on, in order, the entries that no source can precede any more. After `sliceMs`, it continues later. */
   advance(): void {
     if (this.#isAdvancing) return;
-    // A slice that is planned is not brought forward, or each caller would add one to this turn of the event loop.
+    // If the next slice is already scheduled, leave the work to it. Otherwise every call of `advance` would run a slice
+    // of its own, and the merge would not yield to the event loop.
     const isSlicePlanned = this.#awaitsRoom && !this.options.backpressure.isFull;
     if (!isSlicePlanned) this.#passSlice();
     if (this.newestAtMs !== null) this.onWaiting();

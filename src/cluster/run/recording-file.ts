@@ -30,8 +30,8 @@ export type RecordingLimits = {
 };
 
 /**
- * Without limits, a cluster left running could fill the disk, or produce a recording too large to open. The end record
- * of a recording that has reached them comes on top.
+ * Without limits, a cluster left running could fill the disk, or produce a recording too large to open. A recording
+ * that has reached a limit still gets an end record, which is why `records` leaves room for one.
  */
 const defaultLimits: Required<RecordingLimits> = {
   bytes: 2 ** 30,
@@ -40,10 +40,13 @@ const defaultLimits: Required<RecordingLimits> = {
 };
 export const chunkBytes = 256 * 1024;
 
-/** A short recording leaves only this multiple of its size free, or nothing would be recorded on a small file system. */
+/**
+ * The recording leaves free space for other files, but at most this multiple of its own size. With the full reserve
+ * from the start, nothing would be recorded on a small file system.
+ */
 const reserveRatio = 7;
 const bytesPerRoomCheck = 64 * 1024;
-/** Every run has a few small files beside its recording. */
+/** The space to leave free if the nodes write no files. Every run still has a few small files beside its recording. */
 const smallFilesBytes = 4 * bytesPerRoomCheck;
 const moreRoomHint = `(set ${temporaryFolderVariable} to a folder with more space)`;
 const reservedText = `the nodes need the space that is left in the temporary folder ${moreRoomHint}`;
@@ -53,7 +56,7 @@ const sizeText = (bytes: number): string => (bytes % 2 ** 30 === 0 ? `${bytes / 
 
 export class RecordingFile {
   writtenBytes = 0;
-  /** Set once the run has outlived the file. */
+  /** Set if the recording has ended before the run, at a limit or a failed write. It says how much was recorded. */
   part: RecordedPart | null = null;
   readonly #limits: Required<RecordingLimits>;
   #file: number | null;
@@ -81,13 +84,16 @@ export class RecordingFile {
     return this.#keptPath === null ? null : this.#problem;
   }
 
-  /** Says where the kept recording ends, if the run has outlived it. */
+  /** If the recording is kept and ended before the run did, a sentence that says where and why. Else null. */
   get notice(): string | null {
     if (this.#keptPath === null || this.part === null) return null;
     return `${this.#keptPath} lacks the rest of the run: ${recordedPartText(this.part)}`;
   }
 
-  /** Writes synchronously, so that no reader finds half a record. Returns `part` if these are the first left out. */
+  /**
+   * Appends the records synchronously, so that no reader finds half a record. If they cannot be written, the recording
+   * ends, and this one call returns `part`. All other calls return null.
+   */
   append(records: readonly TraceRecord[], lines: readonly string[]): RecordedPart | null {
     if (this.#file === null) return null;
     const reason = this.#write(this.#file, lines);
@@ -161,7 +167,7 @@ export class RecordingFile {
     try {
       appendFileSync(this.path, `${recordingLine(end)}\n`);
     } catch {
-      // A recording without its end record counts as cut off, too.
+      // Nothing is lost: a recording without an end record also counts as cut off.
     }
   }
 
@@ -178,7 +184,7 @@ export class RecordingFile {
   /** A hard link takes no time and no space. It fails on another file system, and if `path` is a symbolic link. */
   #link(path: string): boolean {
     try {
-      lstatSync(this.path); // Nothing is replaced by a file that is gone.
+      lstatSync(this.path); // Throws if the recording is gone, before we remove the file at `path`.
       if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === true) rmSync(path);
       linkSync(this.path, path);
       return true;
