@@ -4,7 +4,7 @@
  */
 import type { RecordMerge } from '../run/record-merge.js';
 
-/** See worker-records.ts. */
+/** What a roll call needs of a worker. `WorkerRecords` implements it. */
 type CalledWorker = {
   readonly watermarkMs: number;
   readonly owesAnswer: boolean;
@@ -17,7 +17,10 @@ type CalledWorker = {
 
 /** The least time between two calls. Each call wakes every worker, so a large cluster gets fewer. */
 const intervalMs = { min: 40, perWorker: 2 };
-/** Of a longer time between two rounds, the rest does not count against a worker: we were busy, and read no answer. */
+/**
+ * The most time that one round adds to a worker's silence. If rounds are further apart, this process was busy and could
+ * not have read an answer.
+ */
 const roundMaxMs = 150;
 /** Workers send a batch every 50 ms, so a record that arrives later than this has waited behind others. */
 const backlogMinMs = 100;
@@ -51,7 +54,10 @@ export class RollCall {
     await Promise.all([...this.workers].map((worker) => worker.whenAnswered(nowMs)));
   }
 
-  /** Calls at once the workers for which a record of this time waits. Behind a backlog, that would gain nothing. */
+  /**
+   * Starts a roll call at once for the workers that keep a record of the time `atMs` waiting in the merge. Does nothing
+   * if the record arrived late: there is a backlog then, and the call would not speed it up.
+   */
   hurry(atMs: number): void {
     const nowMs = this.nowMs();
     if (nowMs - atMs > backlogMinMs) return;

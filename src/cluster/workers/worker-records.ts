@@ -19,25 +19,40 @@ export type WorkerRecordsOptions = {
   onResponding(isResponding: boolean): void;
 };
 
-/** A worker that owes an answer for so long is left behind, until it sends something again. */
+/**
+ * If a worker does not answer a roll call for this long, it is *left behind*: the merge stops waiting for it until it
+ * sends something again.
+ */
 export const silenceMaxMs = 1_000;
-/** Its further silence is counted in ticks. A late tick counts no more, since we were busy or suspended ourselves. */
+/**
+ * Once a worker is left behind, we measure its silence by counting timer ticks of this length, and not by the clock. So
+ * time in which this process was busy or suspended does not count against the worker.
+ */
 const silenceTickMs = 100;
 
 export class WorkerRecords {
   readonly #source: RecordSource;
   #link: WorkerLink | null = null;
-  /** 0 until the first call on the present link. */
+  /** The time of the latest roll call that was sent on the present link; 0 if there was none. */
   #calledAtMs = 0;
-  /** The calls for which a newer record is no answer. Empty unless the source is awaited. */
+  /**
+   * The pending calls of `whenAnswered`. They need a real answer; a newer record is not enough. Empty unless the merge
+   * waits for this worker.
+   */
   readonly #awaitedCalls = new Set<{ readonly atMs: number; resolve(): void }>();
   #silenceMs = 0;
-  /** Runs from the time when the worker is left behind until it is not responding. It sends nothing. */
+  /**
+   * Counts the silence of a worker that was left behind, until it is reported as not responding. It sends no further
+   * roll calls.
+   */
   #silenceTimer: NodeJS.Timeout | undefined;
   #isNotResponding = false;
   #hasExited = false;
   #wasSpared = false;
-  /** Read a round ago. What a worker that has just woken up has sent since may still be in its socket. */
+  /**
+   * `dueCount` as of the previous round, which tells whether records are missing when the worker is left behind. The
+   * present count could raise a false alarm: the worker may have just woken up, and sent records that we have not read.
+   */
   #earlierDueCount = 0;
   #nextSequence = 0;
   #missesRecords = false;
@@ -132,8 +147,9 @@ export class WorkerRecords {
   }
 
   /**
-   * Records that are on their way will move the watermark anyway. And if the worker died with a call unread, the kernel
-   * would reset its connection, and drop them. They may never come, so a silent worker is spared for one round only.
+   * Sends a roll call, unless the worker has records on their way. These will advance its watermark anyway. A call
+   * could even lose them: if the worker dies with the call unread, the kernel resets the connection. But the records
+   * may never come, so a worker from which nothing arrives is skipped for only one round.
    */
   callUnlessSending(nowMs: number): void {
     const isSilent = this.#wasSpared && this.#link?.hasWaitingFrames() !== true;
@@ -156,7 +172,10 @@ export class WorkerRecords {
     this.#earlierDueCount = this.options.dueCount();
   }
 
-  /** Call it when the process has exited. What it has sent still comes before all that is newer. */
+  /**
+   * Call it when the process has exited. The merge waits until all that the worker sent has been added, so that those
+   * records come before newer ones, and then goes on without it.
+   */
   async close(): Promise<void> {
     this.#hasExited = true;
     this.expect();
