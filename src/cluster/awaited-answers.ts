@@ -1,11 +1,14 @@
-/** A program that uses the library finds its answers in the trace. They should not wait for the next roll call. */
+/**
+ * Notices the answers that a program which uses the library is waiting for. The program reads them from the trace, so
+ * the session starts a roll call at once instead of leaving them in the merge until the next one.
+ */
 import type { NodeId } from '../paxos/ballot.js';
 import { typedRequestId } from '../schema/session.js';
 import type { TraceRecord } from '../schema/trace.js';
 
 /**
- * Returns a listener for the batches that arrive from workers. If a batch has answers of a client that a program has
- * used, `onAnswer` gets the time of the last one.
+ * Returns a listener for the batches of records that arrive from workers. It watches the clients that have received a
+ * proposal with a program's `requestId`. If a batch has answers of such a client, `onAnswer` gets the time of the last.
  */
 export function watchAwaitedAnswers(onAnswer: (atMs: number) => void): (records: readonly TraceRecord[]) => void {
   const usedClients = new Set<NodeId>();

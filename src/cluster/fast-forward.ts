@@ -1,4 +1,7 @@
-/** Speeds up the clock of a live cluster during each silence, and slows it down when the silence ends. */
+/**
+ * Speeds up the clock of a live cluster during a silence, and restores its speed afterwards. In a silence, the nodes
+ * only wait for timers or for the plan (views/cluster/silence.ts).
+ */
 import { fastForwardSpeeds } from '../faults/fast-forward.js';
 import type { PaceName } from '../faults/pace.js';
 import type { TraceRecord } from '../schema/trace.js';

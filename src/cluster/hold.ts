@@ -1,7 +1,8 @@
 /**
- * Makes a live cluster wait, as for its screen or a planned entry. A hold stops the running clock as a pause does
- * (pause.ts), so no timer fires for it, and rates and waits stay those of the cluster. But requests are carried out as
- * in a cluster that runs.
+ * A hold is a pause that the program makes by itself, for example until the screen has caught up or a planned entry can
+ * be carried out. Like a user's pause (pause.ts), it stops the running clock. So no timer fires because of the delay,
+ * and measured rates and latencies do not include it. Unlike in a pause, requests are carried out and answered as
+ * usual.
  */
 import type { RuntimeSettings } from './workers/conditions.js';
 import type { RollCall } from './workers/roll-call.js';
@@ -18,7 +19,7 @@ type ClusterHoldOptions = {
 export class ClusterHold {
   /** Outside a user's pause: the clock stands still <=> `#holdCount` > 0. */
   #holdCount = 0;
-  /** Resolves when the workers have heard of the latest hold, and have said how far they had read the clock. */
+  /** Resolves when the workers have received the latest hold, and have reported the latest time that they had read. */
   #heard: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: ClusterHoldOptions) {}
@@ -29,7 +30,7 @@ export class ClusterHold {
     try {
       await Promise.all([this.#heard, this.options.rollCall.complete()]);
       const result = await isReady();
-      // The hold has begun again if a user's pause has ended meanwhile.
+      // If a user's pause has ended meanwhile, the hold was sent to the workers again, and `#heard` is a new promise.
       await this.#heard;
       return result;
     } finally {
@@ -38,13 +39,17 @@ export class ClusterHold {
     }
   }
 
-  /** Call it at the end of a user's pause too, which a hold may outlast. */
+  /**
+   * Stops or restarts the running clock, depending on whether a hold is in force. It does nothing during a user's
+   * pause, so call it when that ends.
+   */
   updateClock(): void {
     const { supervisor, runtimeSettings, plannedFaults, rollCall } = this.options;
     const isHeld = this.#holdCount > 0;
     if (supervisor.phase === 'closed' || runtimeSettings.isPausedByUser) return;
     if (isHeld === runtimeSettings.runningClock.isPaused) return;
-    // The plan is read first. Once the clock runs, it would subtract a freeze that the hold has already left out.
+    // This call also updates the `FreezeMeter`, so it must come before the clock restarts. Otherwise a freeze during
+    // the hold, such as ctrl-z, would be left out of the plan's time twice: by the stopped clock, and by the meter.
     const faults = plannedFaults();
     const beforeRecord = (): void => {
       // A worker that is paused gets the clock when it is resumed.

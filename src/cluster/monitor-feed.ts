@@ -1,6 +1,6 @@
 /**
- * Feeds a monitor from the journal of a live cluster. The monitor's time is that of the trace, so a listener that is
- * behind changes nothing that it finds.
+ * Passes the journal's records to the monitor, which checks a user's protocol. The monitor takes its time from the
+ * trace and not from the real clock, so its findings are the same however late it gets the records.
  */
 import type { CreateRunMonitor, RunMonitor } from '../schema/run-monitor.js';
 import type { TraceRecord } from '../schema/trace.js';
@@ -11,7 +11,10 @@ type MonitoredRun = { readonly journal: Journal; readonly merge: RecordMerge; cu
 
 /** How often the monitor learns that time has passed, even if all nodes are silent. */
 const tickIntervalMs = 200;
-/** A user's checks may be slow, so sockets and planned faults get their turn after this time. */
+/**
+ * How long the monitor may work before it yields to the event loop. A user's checks may be slow, and must not hold up
+ * sockets and planned faults.
+ */
 const sliceMs = 8;
 /** Each call of the monitor has a cost of its own. So while a slice has time left, the next call gets more records. */
 const chunkRecords = { first: 8, growth: 3 };
@@ -22,7 +25,9 @@ export class MonitorFeed {
   readonly #monitor: RunMonitor;
   readonly #tickTimer: NodeJS.Timeout;
   readonly #unsubscribe: () => void;
-  /** A function is called when the records before it are judged. */
+  /**
+   * The records that the monitor has yet to judge, and callbacks, which run once the records before them are judged.
+   */
   readonly #waiting: (TraceRecord | (() => void))[] = [];
   #nextSlice: NodeJS.Immediate | null = null;
   #judgedUntilMs = 0;
@@ -62,7 +67,7 @@ export class MonitorFeed {
     return new Promise<void>((resolve) => this.#add(resolve));
   }
 
-  /** Gives the monitor no further records, and no end. */
+  /** Stops passing records to the monitor, without calling its `finish`. */
   stop(): void {
     this.#isStopped = true;
     clearInterval(this.#tickTimer);
