@@ -9,6 +9,7 @@ import {
   handleAccept,
   handleHeartbeat,
   handlePrepare,
+  recoverAcceptor,
 } from '../../../../src/protocols/broadcast/core/acceptor.js';
 
 const [self, proposer] = [nodeInGroup('acceptors', 1), nodeInGroup('proposers', 1)];
@@ -91,4 +92,27 @@ test('an acceptor promises a ballot only to its owner', () => {
   expect(answerTo(proposer).some((effect) => effect.type === 'send' && effect.message.type === 'slot-promise')).toBe(
     true,
   );
+});
+
+test('two promises for one ballot never share a state version, also across a restart', () => {
+  const versionsOf = (incarnation: number): readonly number[] => {
+    const acceptor = newAcceptor();
+    recoverAcceptor(acceptor, incarnation, []);
+    const effects: Effect[] = [];
+    const message = { type: 'slot-prepare', ballot: ballotOf(1), from: zero, configuration } as const;
+    handlePrepare(acceptor, proposer, 'p', message, effects);
+    for (const move of [accept(1, 0), heartbeat(1, 0)]) move(acceptor);
+    handlePrepare(acceptor, proposer, 'p', message, effects);
+    return effects.flatMap((effect) =>
+      effect.type === 'send' && effect.message.type === 'slot-promise' ? effect.message.stateVersion : [],
+    );
+  };
+  expect(new Set([1, 2].flatMap(versionsOf)).size).toBe(4);
+});
+
+test('a vote on a disk without a record of its promise counts as that promise', () => {
+  const acceptor = newAcceptor();
+  recoverAcceptor(acceptor, 2, [{ type: 'log-accepted', ballot: ballotOf(3), first: zero, values: ['x'] }]);
+  for (const move of [prepare(2), accept(2, 0)]) move(acceptor);
+  expect(acceptor.slots.get(zero)).toMatchObject({ ballot: ballotOf(3), value: 'x' });
 });

@@ -1,5 +1,5 @@
 /** What a learner keeps when its broadcast has ended, or when no node mentions a slot any longer. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { type Ballot, decreeNumber } from '../../../../src/paxos/ballot.js';
 import { nodeInGroup } from '../../../../src/paxos/settings/groups.js';
 import { createLearner } from '../../../../src/protocols/broadcast/core/learner.js';
@@ -184,4 +184,49 @@ test('a learner decides with the votes of a quorum, and counts a repeated vote o
   hear({ ...proposed, first: zero });
   const decides = votes.map((from) => hear({ ...voted, first: zero }, from).some(({ type }) => type === 'decide'));
   expect(decides).toEqual([false, false, true]);
+});
+
+test('a learner repeats its request for a missing decision at every tick', () => {
+  const { hear, wait } = createStand();
+  hear(proposed);
+  for (const acceptor of acceptors) hear(voted, acceptor);
+  expect([1, 2, 3].map(() => [...wait(1)])).toEqual([[], ['catch-up'], ['catch-up']]);
+});
+
+describe('a learner whose configuration has lost to a rival', () => {
+  const rival = table(0, 'y', 'z');
+  const status = { hearsLeader: true, promised: ballot, decidedBelow: zero, endSlot: zero, isActive: true } as const;
+  type Stand = ReturnType<typeof createStand>;
+  /** Delivers the message from each of the rival's members. */
+  const hearRival = ({ node }: Stand, message: Message, members = rival.members): readonly Effect[] =>
+    members.flatMap(({ node: from, disk }) => stepBroadcastNode(node, { type: 'message', from, disk, message }));
+  const joinRival = (stand: Stand): readonly Effect[] =>
+    hearRival(stand, { type: 'acceptor-status', ...status, nonce: 9, configuration: rival });
+
+  test('probes when it hears of the rival, and follows it once a quorum has answered', () => {
+    const stand = createStand();
+    expect(hearRival(stand, { type: 'acceptor-status', ...status, nonce: 0, configuration: rival })).toEqual([]);
+    expect(stand.wait(1)).toEqual(new Set(['acceptor-probe']));
+    expect(joinRival(stand)).toEqual([{ type: 'configured', configuration: rival }]);
+  });
+
+  test('does not add the votes of its former members to those of the rival', () => {
+    const stand = createStand();
+    stand.hear(proposed);
+    stand.hear(voted, acceptors[0]);
+    joinRival(stand);
+    stand.hear(proposed);
+    expect(hearRival(stand, voted, rival.members.slice(1))).toEqual([]);
+    expect(hearRival(stand, voted)).toMatchObject([{ type: 'decide' }]);
+  });
+
+  test('forgets how far its former members had decided', () => {
+    const stand = createStand();
+    stand.hear({ type: 'acceptor-status', ...status, nonce: 0, decidedBelow: one, configuration }, acceptors[0]);
+    joinRival(stand);
+    expect(
+      hearRival(stand, { type: 'decisions', first: zero, endSlot: one, proposals: [{ ballot, value: text }] }),
+    ).toEqual([]);
+    expect(stand.wait(2)).toEqual(new Set());
+  });
 });

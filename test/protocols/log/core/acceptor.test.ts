@@ -39,6 +39,14 @@ describe('a promise', () => {
     expect(stand.sent('slot-promise')).toEqual(before);
   });
 
+  test('has another state version after a vote, so that its parts are not mixed with earlier ones', () => {
+    const stand = new ReplicaStand(two);
+    const version = (): number | undefined => stand.hear(one, p1a(5)).sent('slot-promise')[0]?.message.stateVersion;
+    const before = version();
+    stand.hear(one, proposal(ballot(5, one), 0, [put(1)]));
+    expect(new Set([before, version(), undefined]).size).toBe(3);
+  });
+
   test('that exceeds a datagram is split into parts with the same state version, which report all values', () => {
     const stand = new ReplicaStand(two);
     const values = Array.from({ length: 12 }, (_, at) => put(at + 1, 'v'.repeat(5000)));

@@ -63,6 +63,25 @@ describe('votes', () => {
 });
 
 describe('resends', () => {
+  test('begin again with the next proposal after an idle time', () => {
+    const stand = new ReplicaStand(one);
+    const own = stand.lead();
+    stand.hear(client, invoke(put(1))).vote(two, own, 0);
+    expect(stand.expire('commander-resend').effects).toEqual([]);
+    stand.hear(client, invoke(put(2)));
+    expect(stand.of('set-timer')).toMatchObject([{ timer: { type: 'commander-resend' } }]);
+  });
+
+  test('end once a slot is applied, also if the leader knew its decision before it proposed it', () => {
+    const stand = new ReplicaStand(one);
+    const decided = { ballot: ballot(0, three), value: put(2) };
+    stand.hear(three, { type: 'decisions', first: slot(1), proposals: [decided], endSlot: slot(2) });
+    const own = stand.lead([{ slot: slot(1), proposal: decided }]);
+    expect(stand.of('propose')).toMatchObject([{ decree: 0 }, { decree: 1 }]);
+    expect(stand.vote(two, own, 0).of('applied')).toHaveLength(2);
+    expect(stand.expire('commander-resend').effects).toEqual([]);
+  });
+
   test('are identical, and go only to those that did not vote', () => {
     const stand = new ReplicaStand(one, [foundedWith({ phase1: 1, phase2: 3 })]);
     const nonce = stand.expire('election-timeout').sent('pre-vote')[0]?.message.nonce ?? 0;
