@@ -41,9 +41,12 @@ const suite = process.env.PAXOS_TUI_SUITE;
 /** A file does more in `test:long` if it imports `isLong`, or one of the three helpers that read it. */
 const longImport = /^import [^;]*\b(?:isLong|misfitsOf|nodeReleases|shippedScenarios)\b/m;
 
+/** A file has slow tests if it gives the tag, or lets test/repeats.ts give it. */
+const slowTests = /\btags:\s*\[?'slow'|\brepeat(?:Test|Describe)\b/;
+
 function isOutside(text: string): boolean {
   if (isLong) return !longImport.test(text);
-  return text.includes('@module-tag slow') ? suite === 'quick' : suite === 'slow' && !/\btags:\s*\[?'slow'/.test(text);
+  return text.includes('@module-tag slow') ? suite === 'quick' : suite === 'slow' && !slowTests.test(text);
 }
 
 /** Returns the files in which the suite has no test, so that they are not even loaded. Only pure files have tags. */

@@ -10,6 +10,7 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { actingNodeNames, shortRowSentence } from '../../src/views/diagram/row-text.js';
 import { formatSeconds } from '../../src/views/words/words.js';
+import { repeatTest } from '../repeats.js';
 import { presetNamed } from '../tui/scene.js';
 import { simulatedRecords } from './simulated-records.js';
 
@@ -66,7 +67,7 @@ test('the arrows go through the rows by steps, the same both ways', async () => 
   expect(stops.slice(1).map((row) => stepRow(row, -1))).toEqual(stops.slice(0, -1));
 });
 
-test.each([
+repeatTest([
   ['run2', 'prepare'],
   ['run3', 'prepare'],
   ['replicas', 'slot-prepare'],

@@ -6,6 +6,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
+import { repeatDescribe } from '../repeats.js';
 
 /** `plan` is written as "1s kill r0; 2s heal all". */
 function run(plan: string, outcome = 'available', settings: object = {}) {
@@ -55,7 +56,7 @@ describe('"others"', () => {
   });
 });
 
-describe.each(['steps', 'decisions'])('"available" at trace=%s', (trace) => {
+repeatDescribe(['steps', 'decisions'])('"available" at trace=%s', (trace) => {
   test.each([
     ['partition r2 | others', 'r2', true],
     ['partition leader | others', 'r0', true],

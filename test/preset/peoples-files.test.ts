@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadPreset } from '../../src/preset/load.js';
+import { repeatTest } from '../repeats.js';
 
 /** A valid script. The line numbers in the expected errors below refer to it. */
 const script = `#!/bin/bash
@@ -119,7 +120,7 @@ for i in $(seq 3 3); do python3 clidriver.py $i $((i * 70)) 0 & done
 ];
 
 describe('a run script is started as the same cluster', () => {
-  test.each(sameCluster)('%s', async (_, name, text) => {
+  repeatTest(sameCluster)('%s', async (_, name, text) => {
     expect(await load(name, text)).toMatchObject(expected);
   });
 

@@ -12,6 +12,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { idleFaultWarnings } from '../../src/views/trace/idle-faults.js';
+import { repeatDescribe, repeatTest } from '../repeats.js';
 import { testSeeds } from '../seeds.js';
 
 /** "1s kill r0" is short for `{ at: 1s, do: kill r0 }`. */
@@ -56,7 +57,7 @@ describe('planned requests', () => {
     });
   });
 
-  test.each([
+  repeatTest([
     ['replicas', 'kill r0 r1', 'propose put B 1', 'trace=steps'],
     ['replicas', 'kill r0 r1', 'propose put B 1', 'trace=counters'],
     ['replicas', 'kill r0 r1', 'load 2', 'trace=decisions'],
@@ -244,7 +245,7 @@ test.each<[string, Entry, string, ...string[]]>([
   expect(() => presetWith(name, [entry], ...set)).toThrow(reason);
 });
 
-describe.each(testSeeds(3))('the demos tell their stories (seed %i)', (seed) => {
+repeatDescribe(testSeeds(3))('the demos tell their stories (seed %i)', (seed) => {
   test('adopt', () => {
     const { effects, outcome, warnings } = run('adopt', [], `seed=${seed}`);
     expect(effects.filter(({ type }) => type === 'submit' || type === 'propose')).toMatchObject([

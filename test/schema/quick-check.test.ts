@@ -13,6 +13,7 @@ import { traceRecordSchema } from '../../src/schema/parse/trace-parser.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { repeatTest } from '../repeats.js';
 import { presetNamed, verdictAlone } from '../sim/judged.js';
 
 const isAsItIs = compileValidator(traceRecordSchema);
@@ -20,7 +21,7 @@ const isAsItIs = compileValidator(traceRecordSchema);
 type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 
 /** Returns one sample record for each combination of `kind` and `type` fields in these runs, parsed from its JSON. */
-async function differentRecords(): Promise<readonly Json[]> {
+async function differentRecords(names: readonly string[]): Promise<readonly Json[]> {
   const found = new Map<string, Json>();
   const onRecord = (record: TraceRecord): void => {
     if (record.kind === 'run') return; // It occurs once in a file, so it needs no fast check.
@@ -28,14 +29,14 @@ async function differentRecords(): Promise<readonly Json[]> {
     const types = [...text.matchAll(/"(?:kind|type)":"([^"]+)"/g)].map(([, type]) => type);
     found.set([...new Set(types)].join(' '), JSON.parse(text));
   };
-  for (const name of ['run2', 'replicas', 'reconfigure', 'multicast-loss']) {
+  for (const name of names) {
     const preset = await presetNamed(name);
     for (const seed of [1, 2]) runWithRandomFaults({ preset, seed, createMachine, onRecord }, verdictAlone);
   }
   return [...found.values()];
 }
 
-const records = await differentRecords();
+const presets = ['run2', 'replicas', 'reconfigure', 'multicast-loss'];
 
 /** Returns the paths at which a value can be changed: each field and each item. */
 function placesIn(value: Json, place: readonly string[] = []): readonly (readonly string[])[] {
@@ -85,14 +86,19 @@ const anyChange = fc.oneof(
   fc.constant<Change>({ type: 'remove' }),
 );
 
-test('the records of simulated runs pass the fast check', () => {
-  expect(records.length).toBeGreaterThan(100);
+repeatTest(presets)('the records of simulated runs of %s pass the fast check', async (name) => {
+  const records = await differentRecords([name]);
+  expect(records.length).toBeGreaterThan(25);
   const slow = records.filter((record) => !isAsItIs(record));
   // Planned crashes are exempt: the simulator adds a field for the node, and the schema strips that field.
   expect(slow.filter((record) => !JSON.stringify(record).includes('"crash-planned"'))).toEqual([]);
 });
 
-test('a changed record passes the fast check exactly if the schema returns it unchanged', { tags: 'slow' }, () => {
+test('a changed record passes the fast check exactly if the schema returns it unchanged', {
+  tags: 'slow',
+}, async () => {
+  const records = await differentRecords(presets);
+  expect(records.length).toBeGreaterThan(100);
   const counts = { yes: 0, no: 0 };
   const anyRecord = fc
     .constantFrom(...records)

@@ -8,6 +8,7 @@ import { endRecordOf } from '../../src/sim/scenario/verdict.js';
 import { headlineOf } from '../../src/tui/picture/headline.js';
 import { Store } from '../../src/tui/store.js';
 import { momentExamplesOf } from '../../src/views/diagram/moments.js';
+import { repeatTest } from '../repeats.js';
 import { feedOf, screenOf, stateAt } from './scene.js';
 
 function open(bug: string) {
@@ -27,7 +28,7 @@ function open(bug: string) {
 
 const bugs = ['proposes-own-value', 'proposes-over-reports'];
 
-test.each(bugs)('n and N visit all violations of %s, and their count stays the same', (bug) => {
+repeatTest(bugs)('n and N visit all violations of %s, and their count stays the same', (bug) => {
   const { store, press, violations } = open(bug);
   expect(violations.length).toBeGreaterThan(1);
   press('v', 'enter');
@@ -47,7 +48,7 @@ test.each(bugs)('no violation of %s is listed twice', (bug) => {
   expect(new Set(violations.map((each) => JSON.stringify(each))).size).toBe(violations.length);
 });
 
-test.each(bugs)('y shows both values of the violated decree of %s, from its page and its evidence', (bug) => {
+repeatTest(bugs)('y shows both values of the violated decree of %s, from its page and its evidence', (bug) => {
   const { store, press, violations } = open(bug);
   const explained = { decree: 0, certificates: { length: 2 } };
   press('v', 'y');

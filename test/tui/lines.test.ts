@@ -8,6 +8,7 @@ import { currentPage, plainPageText } from '../../src/tui/screens/page.js';
 import { scrollPane, searchWholeRun } from '../../src/tui/search-and-scroll.js';
 import { initialState } from '../../src/tui/state/state.js';
 import { Store } from '../../src/tui/store.js';
+import { repeatTest } from '../repeats.js';
 import { batch, LogScript, r0 } from '../views/log-script.js';
 import { feedAt, feedOf } from './scene.js';
 
@@ -117,7 +118,7 @@ describe('keys that act only on the focused pane', () => {
   });
 });
 
-test.each([
+repeatTest([
   [80, 24],
   [120, 36],
   [160, 48],

@@ -13,6 +13,7 @@ import { saveEventLog } from '../../src/tui/run-saver.js';
 import { scrollPane } from '../../src/tui/search-and-scroll.js';
 import { clockText } from '../../src/tui/state/clock.js';
 import { type EventLogLine, textWithSubject } from '../../src/views/sentences/sentence.js';
+import { repeatTest } from '../repeats.js';
 import { createHandClock } from '../sim/hand-clock.js';
 import { readLog } from './log-reader.js';
 import { presetNamed } from './scene.js';
@@ -71,7 +72,7 @@ describe('lost messages', () => {
     expect(textsOf(log, 'to r2 is lost').length).toBeGreaterThan(1);
   });
 
-  test.each([1, 3])('a line names only receivers of one sending, and when its count ends (%i)', async (count) => {
+  repeatTest([1, 3])('a line names only receivers of one sending, and when its count ends (%i)', async (count) => {
     const records = await run(lose({ lossRatio: 0.5 }), ...writes(count), 5_000);
     const log = readLog(records);
     await log.press('2');
@@ -185,22 +186,25 @@ test('the level warning has the faults', async () => {
   expect(textsOf(log)).toEqual(['r2 is killed (SIGKILL)']);
 });
 
-test.each([[[]], [['w']]])('the end of a long value is in sight when it matches, and saved (keys %j)', async (keys) => {
-  const value = 'put note "Встреча 🍵 moved to the second floor at noon"';
-  const log = readLog(await run(propose(value)));
-  await log.press('2', ...keys, 'f', ...'noon', 'enter');
-  const shown = log.store.panes.eventLog.paintedItems;
-  expect(log.rows().slice(1).join().match(/noon/g)).toHaveLength(new Set(shown).size);
-  expect(log.rows().join('\n')).toMatch(/r0 decides/);
-  const isWholeOnce = (line: string) => line.includes(value) && line.split('put note').length === 2;
-  expect((await savedLines(log)).filter((line) => !isWholeOnce(line))).toEqual([]);
-});
+repeatTest([[[]], [['w']]])(
+  'the end of a long value is in sight when it matches, and saved (keys %j)',
+  async (keys) => {
+    const value = 'put note "Встреча 🍵 moved to the second floor at noon"';
+    const log = readLog(await run(propose(value)));
+    await log.press('2', ...keys, 'f', ...'noon', 'enter');
+    const shown = log.store.panes.eventLog.paintedItems;
+    expect(log.rows().slice(1).join().match(/noon/g)).toHaveLength(new Set(shown).size);
+    expect(log.rows().join('\n')).toMatch(/r0 decides/);
+    const isWholeOnce = (line: string) => line.includes(value) && line.split('put note').length === 2;
+    expect((await savedLines(log)).filter((line) => !isWholeOnce(line))).toEqual([]);
+  },
+);
 
 describe('a run that is longer than the lines in memory', async () => {
   const records = await run(propose('put pear 1'), ...writes(40));
   const limits = { logLinesMax: 300, checkpointSpacing: 200 };
 
-  test.each([
+  repeatTest([
     ['in the present', 100_000],
     ['at its time, if the log cannot list so many lines', 50],
   ])('clearing a filter stays at the selected line, %s', async (_, olderLinesMax) => {
@@ -214,7 +218,7 @@ describe('a run that is longer than the lines in memory', async () => {
     expect(paintedItems.filter((line) => line.id > id).length).toBeGreaterThan(3);
   });
 
-  test.each([[['g']], [['g', 'down', 'down']], [['g', 'page-down']]])(
+  repeatTest([[['g']], [['g', 'down', 'down']], [['g', 'page-down']]])(
     'after %j, o stays at that moment',
     async (keys) => {
       const { store, press } = readLog(records, limits);

@@ -12,6 +12,7 @@ import { pageFrameOf } from '../../src/tui/panes/layout.js';
 import { withOverlay } from '../../src/tui/parts/overlay.js';
 import { reduce } from '../../src/tui/reduce.js';
 import { currentListPage, type State, type Transition, transitionTo } from '../../src/tui/state/state.js';
+import { repeatDescribe } from '../repeats.js';
 import { factsOf, feedAt, footerRows, widthOf, framedScreenOf, listRows, press, stateAt } from './scene.js';
 
 const feed = await feedAt('run3', 20_000, [{ atMs: 12_000, request: { type: 'kill', node: nodeId(3) } }]);
@@ -97,7 +98,7 @@ describe.each([
   });
 });
 
-describe.each([40, 80, 160])('the choices of a prompt at %i columns', (columns) => {
+repeatDescribe([40, 80, 160])('the choices of a prompt at %i columns', (columns) => {
   const state = stateAt(columns, 24, { isMouseEnabled: true, selected: nodeId(1) });
   const typing = (...keys: readonly string[]): Transition => press(state, facts, ...keys);
 

@@ -15,6 +15,7 @@ import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { saveInFolder } from '../../src/system/save-place.js';
 import type { RunSaver } from '../../src/tui/run-saver.js';
+import { repeatTest } from '../repeats.js';
 import { testSeeds } from '../seeds.js';
 import { createHandClock } from '../sim/hand-clock.js';
 import { installation } from './guided-run.js';
@@ -376,9 +377,12 @@ describe('files', () => {
     expect((await expectRepeated(await playFile(name, json))).commands).toEqual(['loss 10%']);
   });
 
-  test.each(['a.txt', 'a.mjs', 'a.sh'])('the name %s is refused, since it would not open as a preset', async (name) => {
-    await expectRefusal(await playFile('good.yaml', json), name, 'ends in .yaml');
-  });
+  repeatTest(['a.txt', 'a.mjs', 'a.sh'])(
+    'the name %s is refused, since it would not open as a preset',
+    async (name) => {
+      await expectRefusal(await playFile('good.yaml', json), name, 'ends in .yaml');
+    },
+  );
 
   test("a run of another system's cluster file is refused", async () => {
     await expectRefusal(await playFile('config.txt', 'localhost 10000\n'), 'a.yaml', 'opened from a preset');

@@ -4,6 +4,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import type { SessionRequest } from '../../src/schema/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { nodeNamed, nodesOf } from '../../src/tui/state/facts.js';
+import { repeatDescribe } from '../repeats.js';
 import { factsOf, feedOf, footerRows, presetNamed, press, stateAt, headline } from './scene.js';
 import { createWorldSession } from './world-session.js';
 import { clientRequestCell } from '../../src/protocols/decrees/view/cells.js';
@@ -45,7 +46,7 @@ async function openRun(preset: string, atMs: number) {
   return run;
 }
 
-describe.each(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
+repeatDescribe(['run', 'run2', 'run3'])('after the decision of %s', (preset) => {
   test('a typed value opens the next decree alone, and every learner and client learns it', {
     tags: 'slow',
   }, async () => {

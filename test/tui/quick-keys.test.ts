@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { requestRejected, type Session, type SessionRequest } from '../../src/schema/session.js';
 import { inputForms } from '../../src/tui/keys/input-keys.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
+import { repeatTest } from '../repeats.js';
 import { asMerged } from './as-merged.js';
 import { openDashboard } from './simulated-dashboard.js';
 
@@ -33,7 +34,7 @@ async function openSlowDashboard(change: Partial<Session> = {}) {
   return { ...dashboard, requests, send };
 }
 
-test.each([
+repeatTest([
   ['Xr', 'kill restart'],
   ['xr', 'stop restart'],
   ['xX', 'stop kill'],

@@ -1,6 +1,7 @@
 /** Step by step, and what else starts and stops the clock of a simulation. All times are virtual. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { requestRejected, type Session } from '../../src/schema/session.js';
+import { repeatTest } from '../repeats.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
@@ -111,7 +112,7 @@ test('a cluster that cannot be paused says so, and does not go step by step', as
   expect(store.state).toMatchObject({ isStepByStep: false, notice: { text: 'no' } });
 });
 
-test.each([
+repeatTest([
   ['left', 'running'],
   ['left right', 'running'],
   ['left left E', 'running'],

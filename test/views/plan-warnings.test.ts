@@ -1,11 +1,12 @@
 /** A plan that drops a client's work, or repairs the wrong node, gets a warning. Other plans get none. */
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readPreset } from '../../src/library/preset.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { idleFaultWarnings, idleInBoth } from '../../src/views/trace/idle-faults.js';
+import { repeatDescribe, repeatTest } from '../repeats.js';
 
 /** `plan` is written as "1s kill r0; 2s heal all". */
 function run(plan: string, settings: object = {}, name = 'replicas') {
@@ -28,7 +29,7 @@ function run(plan: string, settings: object = {}, name = 'replicas') {
   };
 }
 
-describe.each(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
+repeatDescribe(['steps', 'decisions', 'counters'])('at trace=%s', (trace) => {
   test.each(['load off', 'load 3'])('"%s" names the commands that it drops', (load) => {
     expect(run(`10ms propose get B; 50ms ${load}`, { trace }).warnings).toEqual([
       `"${load}" drops 5 of c3's 6 commands: "get A", "cas A 9 10", "append A 1" and 2 more. ` +
@@ -115,7 +116,7 @@ test('without steps, a killed client may have sent more than it has reported', (
   expect(run('50ms kill c3', { trace: 'decisions' }).warnings).toEqual([expect.stringContaining('drops up to ')]);
 });
 
-test.each([
+repeatTest([
   ['kill leader', 'restart leader'],
   ['pause leader', 'restart leader'],
   ['cut leader', 'mend leader'],

@@ -14,6 +14,7 @@ import { singleRequestsMax } from '../../src/views/requests/request.js';
 import { WaitCounts } from '../../src/views/requests/wait-counts.js';
 import { LatencyHistogram } from '../../src/views/trace/latency-histogram.js';
 import { formatDuration, formatGrowingWait, formatRate, roundedDurationMs } from '../../src/views/words/figures.js';
+import { repeatTest } from '../repeats.js';
 import { presetOf, TraceScript } from '../checker/trace-script.js';
 import { presetNamed } from '../tui/scene.js';
 
@@ -238,7 +239,7 @@ test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number
   expect(waits).toEqual(expectedWaits);
 });
 
-test.each(['log', 'broadcast', 'decrees'] as const)(
+repeatTest(['log', 'broadcast', 'decrees'] as const)(
   'the counts of %s keep their invariant in any order',
   (protocol) => {
     const moves = fc.array(

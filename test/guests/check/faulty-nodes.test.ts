@@ -13,6 +13,7 @@ import {
   hostedWorkloads,
   type MessageBody,
 } from '../../../src/schema/hosted-settings.js';
+import { repeatDescribe } from '../../repeats.js';
 import { createStore, isWrite } from '../fixtures/store.mjs';
 import { type Exchange, traceOf } from './exchanges.js';
 
@@ -107,7 +108,7 @@ describe.each(hostedWorkloads)('%s', (workload) => {
   });
 });
 
-describe.each(['txn-list-append', 'txn-rw-register'] as const)('%s', (workload) => {
+repeatDescribe(['txn-list-append', 'txn-rw-register'] as const)('%s', (workload) => {
   describe.each(consistencyModels)('%s', (model) => {
     test.each([
       ['refuses some requests, and leaves them undone', /holds/],

@@ -12,6 +12,7 @@ import { ProtocolMachine } from '../../../src/protocols/own/core/protocol-machin
 import { runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { decisionText, stateText } from '../../../src/protocols/own/core/user-values.js';
+import { repeatTest } from '../../repeats.js';
 import { runHere } from '../../cli/run-here.js';
 import { testSeeds } from '../../seeds.js';
 
@@ -29,7 +30,7 @@ const starting = (effects: string, more = ''): string =>
 const flooding =
   '{ nodes: 60, create: (id, to) => ({ start: () => [{ send: 1, to }], message: () => [{ send: 1, to }] }) }';
 
-test.each([
+repeatTest([
   ['agrees', starting("[{ decide: 'a' }]"), 0, 'safety holds'],
   ['does-nothing', starting('[]'), 4, 'nothing was checked'],
   ['only-invariants', starting('[]', 'invariants: { fine: () => undefined }'), 0, 'safety holds'],

@@ -13,6 +13,7 @@ import { lacksReturn } from '../../../src/system/object-state/function-text.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { nodesOf } from '../../../src/tui/state/facts.js';
 import { createEventLog } from '../../../src/views/sentences/event-log.js';
+import { repeatTest } from '../../repeats.js';
 import { paintedOf, textOf } from '../../tui/picture/painted.js';
 import { momentOf } from '../../tui/picture/runs.js';
 import { feedOf } from '../../tui/scene.js';
@@ -67,7 +68,7 @@ test('a run in which nothing was checked lists no property as checked, also afte
   expect([state, unknown, checked]).toEqual(['unknown', [expect.stringContaining('nothing was checked')], []]);
 });
 
-test.each([
+repeatTest([
   [78, 12],
   [78, 14],
   [118, 17],

@@ -15,6 +15,7 @@ import { type HomeEntry, type HomeTarget, shellCommandOf } from '../../../src/tu
 import { initialState } from '../../../src/tui/state/state.js';
 import { Store } from '../../../src/tui/store.js';
 import { widthOf } from '../../../src/tui/terminal/width.js';
+import { repeatTest } from '../../repeats.js';
 import { installation } from '../guided-run.js';
 import { footerRows, headerRows, presetPlace } from '../scene.js';
 import { openDashboardOn } from '../simulated-dashboard.js';
@@ -137,7 +138,7 @@ test.each<Partial<RunOptions>>([{}, { set: ['nodes.learners=4', 'loss=50%'], pac
   },
 );
 
-test.each([
+repeatTest([
   './my first cluster (copy) final version.yaml',
   "./Zoë's 東京 cluster, or Ann's.yaml",
   `./${'x'.repeat(70)}.yaml`,

@@ -9,6 +9,7 @@ import type { Session, SessionRequest } from '../../../src/schema/session.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { pick } from '../../../src/sim/schedules/faults.js';
 import { headlineOf, headlineSpans } from '../../../src/tui/picture/headline.js';
+import { repeatTest } from '../../repeats.js';
 import { isFuzzing, testSeeds } from '../../seeds.js';
 import { factsOf, feedOf, headerRows, headline, presetNamed, stateAt } from '../scene.js';
 import { openDashboard } from '../simulated-dashboard.js';
@@ -51,7 +52,7 @@ describe('a log that has lost two of three replicas', () => {
     );
   });
 
-  test.each(['steps', 'decisions'])('counts the requests of a load at the trace level %s', async (level) => {
+  repeatTest(['steps', 'decisions'])('counts the requests of a load at the trace level %s', async (level) => {
     const requests = [[59_000, load] as const, ...kills];
     expect(await rowAtEnd('replicas', { untilMs: 65_000, requests, overrides: [`trace=${level}`] })).toMatch(
       /^BLOCKED \d+ requests .*no quorum/,
@@ -108,7 +109,7 @@ test('a dead learner does not make the row deny what the clients know', async ()
   );
 });
 
-test.each(presets)('%s does not call its start blocked because messages are lost', async (preset) => {
+repeatTest(presets)('%s does not call its start blocked because messages are lost', async (preset) => {
   const requests = [[0, { type: 'loss', node: null, lossRatio: 0.2 }]] as const;
   const feed = feedOf([]);
   for (const record of await recordsOf(preset, { untilMs: 4_000, requests })) {

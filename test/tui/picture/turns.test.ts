@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
+import { repeatTest } from '../../repeats.js';
 import { factsOf, feedOf, headline } from '../scene.js';
 import { testSeeds } from '../../seeds.js';
 import { load, momentOf, recordsOf } from './runs.js';
@@ -28,7 +29,7 @@ test('a single decree is told from ballot to result', async () => {
   ]);
 });
 
-test.each(testSeeds(6))('a duel comes to rest at its result, seed %i', async (seed) => {
+repeatTest(testSeeds(6))('a duel comes to rest at its result, seed %i', async (seed) => {
   const row = headline(factsOf(feedOf(await recordsOf('run2', { seed, untilMs: 40_000 }))));
   expect(row).toMatch(/^DECIDED \d+ {2}chosen in ballot \d+\.p\d · all learners and clients know$/);
 });

@@ -67,11 +67,20 @@ function testUsers(seeds: readonly number[], habits?: Habits): () => Promise<Rea
 }
 
 describe('a few users', () => {
-  const proveKinds = testUsers([2, 10, 15, 17, 21]);
+  const proveKindsOfTwo = testUsers([2, 17]);
   const partsOf = (kinds: Iterable<string>) => new Set([...kinds].map((kind) => kind.replace(/:.*/, '')));
 
-  test('they have seen each part of the screen, and would have noticed a wrong figure there', async () => {
-    expect(partsOf(await proveKinds())).toEqual(partsOf(figureKinds));
+  test('they would have noticed a wrong figure', async () => {
+    expect((await proveKindsOfTwo()).size).toBeGreaterThan(0);
+  });
+
+  describe('and three more', { tags: 'slow' }, () => {
+    const proveKindsOfThree = testUsers([10, 15, 21]);
+
+    test('they have seen each part of the screen, and would have noticed a wrong figure there', async () => {
+      const kinds = [...(await proveKindsOfTwo()), ...(await proveKindsOfThree())];
+      expect(partsOf(kinds)).toEqual(partsOf(figureKinds));
+    });
   });
 });
 

@@ -4,6 +4,7 @@ import { chartSvgOf } from '../../../src/recording/chart-svg.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import type { Plot } from '../../../src/views/charts/plots.js';
 import { singleRequestsMax } from '../../../src/views/requests/request.js';
+import { repeatTest } from '../../repeats.js';
 import { recordsOf } from '../../tui/picture/runs.js';
 import {
   chartsAt,
@@ -117,7 +118,7 @@ describe('the plot of the rate', () => {
   });
 });
 
-test.each([
+repeatTest([
   ['after the first answer', 7_000],
   ['that begins during the start', 90_000],
 ])('loss %s is drawn from its mark to its repair, at any width', (_, answerMs) => {

@@ -10,6 +10,7 @@ import { PeriodFold, periodsMax } from '../../../src/views/charts/period-fold.js
 import { latenessMaxMs } from '../../../src/views/charts/recent-events.js';
 import type { Series } from '../../../src/views/charts/series.js';
 import { formatDuration, formatRate } from '../../../src/views/words/figures.js';
+import { repeatDescribe, repeatTest } from '../../repeats.js';
 import { load, recordsOf } from '../../tui/picture/runs.js';
 import { testSeeds } from '../../seeds.js';
 import {
@@ -318,11 +319,9 @@ function arrivingLate(records: readonly TraceRecord[], seed: number): readonly T
   return arrivals.sort((one, other) => one.atMs - other.atMs).map(({ record }) => record);
 }
 
-describe.each(testSeeds(3))('with seed %i', (seed) => {
-  const options = seed === 1 ? {} : { tags: 'slow' as const };
-  test.each(['run', 'run2', 'run3', 'replicas', 'multicast'])(
+repeatDescribe(testSeeds(3))('with seed %i', (seed) => {
+  repeatTest(['run', 'run2', 'run3', 'replicas', 'multicast'])(
     'the table of %s is that of its records, in whatever order they arrive',
-    options,
     async (name) => {
       const [run] = await recordsOf(name, { untilMs: 0 });
       if (run?.kind !== 'run') expect.fail('no run');
@@ -372,7 +371,7 @@ describe('below the trace level steps', () => {
     [24_000, { type: 'loss', node: null, lossRatio: 0.2 }],
   ] as const;
 
-  test.each(['decisions', 'counters'])('the table at %s is that of the reports, without pauses', async (level) => {
+  repeatTest(['decisions', 'counters'])('the table at %s is that of the reports, without pauses', async (level) => {
     const records = await recordsOf('replicas', { untilMs: 44_000, overrides: [`trace=${level}`], requests });
     const lossMs = records.findLast(({ kind }) => kind === 'faults')?.atMs ?? 0;
     const later = records.filter((each) => each.kind === 'counts').filter(({ atMs }) => atMs >= lossMs);

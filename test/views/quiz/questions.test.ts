@@ -15,6 +15,7 @@ import { canBeFailed, type NodeQuestion, shuffled } from '../../../src/views/qui
 import { questionOf } from '../../../src/views/quiz/question-words.js';
 import { ruleNames } from '../../../src/views/quiz/situation.js';
 import { createSituationFinder, whyNoQuestions } from '../../../src/views/quiz/situation-finder.js';
+import { repeatTest } from '../../repeats.js';
 import { installation } from '../../tui/guided-run.js';
 import { feedOf, presetNamed } from '../../tui/scene.js';
 import { isFuzzing, isLong, testSeeds } from '../../seeds.js';
@@ -129,7 +130,7 @@ describe('a practice', { tags: 'slow' }, () => {
   });
 });
 
-test.each<BugName>([
+repeatTest<BugName>([
   'promises-any-ballot',
   'promise-omits-accepted',
   'keeps-first-accepted',

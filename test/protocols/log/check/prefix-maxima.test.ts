@@ -1,10 +1,11 @@
 /** Compares `PrefixMaxima`, with a tiny memory, with a list that forgets nothing. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { seededRandom } from '../../../../src/faults/random.js';
 import { PrefixMaxima } from '../../../../src/protocols/log/check/prefix-maxima.js';
+import { repeatTest } from '../../../repeats.js';
 import { testSeeds } from '../../../seeds.js';
 
-test.each(testSeeds(5))('awaited keys get the exact maximum, and others its bounds (seed %i)', (seed) => {
+repeatTest(testSeeds(5))('awaited keys get the exact maximum, and others its bounds (seed %i)', (seed) => {
   const random = seededRandom(seed);
   const below = (limit: number): number => random.between(0, limit - 1);
   const awaited: number[] = [];

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeHost, UserNode, UserProtocol } from '../../../../src/protocols/own/core/user-protocol.js';
 import { watchOutsideReadings } from '../../../../src/system/outside-readings.js';
+import { repeatTest } from '../../../repeats.js';
 import { exploreProtocol, watchOf } from './explore-here.js';
 import { twoPhaseOf } from './two-phase.mjs';
 
@@ -70,7 +71,7 @@ function rotate(keys: Iterable<string>, remove: (key: string) => void, add: (key
 }
 
 describe('state is seen', () => {
-  test.each<[string, () => () => boolean]>([
+  repeatTest<[string, () => () => boolean]>([
     [
       'in a closure',
       () => {

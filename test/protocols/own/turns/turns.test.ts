@@ -1,5 +1,6 @@
 /** Runs in turns find the textbook bugs, and accuse no correct protocol. The benchmark prints failing seeds. */
 import { expect, test } from 'vitest';
+import { repeatTest } from '../../../repeats.js';
 import multiPaxos from '../../../../examples/multi-paxos.mjs';
 import paxos from '../../../../examples/paxos.mjs';
 import raft from '../../../../examples/raft.mjs';
@@ -23,7 +24,7 @@ import { changedProtocol, changeNamed, exposedBy, isUnsafe, setupOf, withoutInva
 
 const buggy = (name: string): UserProtocol => withoutInvariants(changedProtocol(changeNamed(name)));
 
-test.each<[string, ProtocolRunMode, number]>([
+repeatTest<[string, ProtocolRunMode, number]>([
   ['px-vote-unsaved', 'turns', 3],
   ['px-vote-no-raise', 'turns', 47],
   ['px-lowest-vote', 'turns', 4],
@@ -74,7 +75,7 @@ const seedsOfIngredients: Record<Ingredient, number> = {
   comeBack: 64,
 };
 
-test.each(Object.entries(seedsOfIngredients))('without %s, seed %d misses its bug', (ingredient, seed) => {
+repeatTest(Object.entries(seedsOfIngredients))('without %s, seed %d misses its bug', (ingredient, seed) => {
   const setup = setupOf(withoutInvariants(changedProtocol(exposedBy[ingredient as Ingredient])), seed);
   expect([runInTurns(setup), runInTurns(setup, { [ingredient]: 0 })].map(isUnsafe)).toEqual([true, false]);
 });
