@@ -1,6 +1,5 @@
 /** A script comes to the same hosts.txt, launches and signals as in a real bash, or one of its lines gets a warning. */
 import { afterAll, expect, test } from 'vitest';
-import { repeatTest } from '../repeats.js';
 import { lacks } from '../needs.js';
 import { isFuzzing, testSeeds } from '../seeds.js';
 import { randomScript, scriptAround, statementsOutside } from './random-script.js';
@@ -22,7 +21,7 @@ test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn
   if (!isFuzzing) expect(compared, 'warning of everything is no answer').toBeGreaterThan(count / 2);
 });
 
-repeatTest(statementsOutside)('%s gets a warning with its line', (statement) => {
+test.each(statementsOutside)('%s gets a warning with its line', (statement) => {
   expect(ourReading(scriptAround([statement])).problemLines).toContain(2);
 });
 

@@ -8,7 +8,6 @@ import { reduce } from '../../src/tui/reduce.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
 import { expectedPace, pendingWordOf } from '../../src/tui/state/pending-requests.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
-import { repeatTest } from '../repeats.js';
 import { FaultyRun } from './faulty-run.js';
 import { factsOf, feedAt, press, screenOf, stateAt } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
@@ -65,7 +64,7 @@ async function openLateDashboard(preset = 'run3') {
 }
 
 describe('the word on a card', () => {
-  repeatTest([
+  test.each([
     ['X', 'killing…'],
     ['X|', null],
     ['x', 'stopping…'],
@@ -155,7 +154,7 @@ function lateRun(): FaultyRun {
 }
 
 describe('a key builds on the requests before it', () => {
-  repeatTest([
+  test.each([
     ['  | ', { type: 'pause' }],
     ['XH', { type: 'restart' }],
     ['Xu', { type: 'restart' }],
@@ -174,7 +173,7 @@ describe('a key builds on the requests before it', () => {
     expect(requests.at(-1)).toMatchObject(request);
   });
 
-  repeatTest(['u', 'H', ':slow-disk a1 0ms\r'])('%j ends a slow disk that is not shown yet', async (keys) => {
+  test.each(['u', 'H', ':slow-disk a1 0ms\r'])('%j ends a slow disk that is not shown yet', async (keys) => {
     const { send, requests, store } = await openLateDashboard();
     await send(`:slow-disk a1 500ms\r${keys}||`);
     expect(requests).toHaveLength(2);

@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import { requestRejected, type Session, type SessionRequest } from '../../src/schema/session.js';
 import { inputForms } from '../../src/tui/keys/input-keys.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
-import { repeatTest } from '../repeats.js';
 import { asMerged } from './as-merged.js';
 import { openDashboard } from './simulated-dashboard.js';
 
@@ -34,7 +33,7 @@ async function openSlowDashboard(change: Partial<Session> = {}) {
   return { ...dashboard, requests, send };
 }
 
-repeatTest([
+test.each([
   ['Xr', 'kill restart'],
   ['xr', 'stop restart'],
   ['xX', 'stop kill'],

@@ -7,7 +7,6 @@ import { chosenEntry, createHome, searchHome, withHomeEntries, withHomeFilter } 
 import { glossary } from '../../../src/views/words/glossary.js';
 import { termsIn, wordsIn } from '../../../src/tui/search/terms.js';
 import { createSearch } from '../../../src/tui/search/word-search.js';
-import { repeatTest } from '../../repeats.js';
 
 const installation = installationAt(new URL('../../../src/main.tsx', import.meta.url).href);
 const home = withHomeEntries(
@@ -15,7 +14,7 @@ const home = withHomeEntries(
   await loadAllEntries(await listPresets(installation.presetsFolder), installation),
 );
 
-repeatTest([
+test.each([
   ['what is paxos', 'What is Paxos for, and what does it guarantee?'],
   ['what is a ballot', 'What does "ballot" mean?'],
   ['why three phases or two', 'Why are there two phases? Why not propose at once?'],
