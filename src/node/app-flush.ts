@@ -1,11 +1,18 @@
 /**
- * A call into a user's app may take so long that the trace goes on without its node. The trace must have each send
- * before its receipt all the same, but a flush at every send would slow the cluster down.
+ * Decides when a node that runs a user's app (`--app`) flushes its trace records, so that the trace lists each send
+ * before its receipt. A call into the app may take so long that the supervisor stops waiting for this node's records,
+ * and passes on those of other nodes first.
+ *
+ * A flush at every send would prevent the wrong order, but slow the cluster down. So we flush in only two cases: before
+ * a call, if the node has sent messages since the previous call, and at the first send after a call that may have been
+ * long.
  */
 import type { NodeRecord } from '../schema/trace.js';
 import { hasEffect } from '../views/trace/step.js';
 
-/** Well below the silence after which the supervisor leaves a worker behind. */
+/**
+ * A call counts as long after this time. It is well below the time for which the supervisor waits for a silent worker.
+ */
 const absenceMinMs = 200;
 
 export class AppFlush {
@@ -24,7 +31,8 @@ export class AppFlush {
   /** Call it before the messages of the record leave. */
   afterReport(record: NodeRecord): void {
     if (record.kind !== 'step' || !hasEffect(record, 'send')) return;
-    // The trace waits for this node again only once it hears from it.
+    // After a long call, the supervisor may have stopped waiting for this node's records. It waits again once it hears
+    // from the node, so this record must go out before the step's messages.
     if (this.#calledAtMs !== null && performance.now() - this.#calledAtMs > absenceMinMs) this.flush();
     this.#hasNewSends = true;
     this.#calledAtMs = null;

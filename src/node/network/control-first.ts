@@ -1,6 +1,7 @@
 /**
- * A process that was stopped or starved finds datagrams and the supervisor's frames in any order. But it must know of
- * the holds that it has missed before it takes a step. So after a silence, datagrams wait until all sockets are read.
+ * Wraps a UDP socket, so that the supervisor's frames are handled before datagrams after a silence. A process that was
+ * stopped or starved of CPU finds both waiting, and reads them in any order. But it must learn of the holds that it has
+ * missed before it takes a step. So after a silence, datagrams are queued until all sockets have been read.
  */
 import { eventLoopLagMaxMs } from '../process/scheduler.js';
 import type { UdpSocket } from './udp.js';
@@ -21,7 +22,8 @@ export function withControlFirst(udp: UdpSocket): UdpSocket {
           awakeAtMs = nowMs;
           onDatagram(datagram);
         }
-        // The first immediate ends this turn of the event loop, which may have polled before the process was stopped.
+        // Two immediates are needed. The first only ends the current turn of the event loop, which may have polled the
+        // sockets before the process was stopped. The next turn polls them again.
         else if (waiting.push(() => onDatagram(datagram)) === 1) setImmediate(() => setImmediate(passOn));
       }),
     drain: (drained) =>

@@ -1,7 +1,7 @@
 /** Exit codes of a worker process. The exit codes of planned crashes are in src/schema/control.ts. */
 
 export const workerExitCodes = {
-  /** The hub or SIGTERM has asked the process to stop. */
+  /** The supervisor has asked the process to stop. After a SIGTERM from outside, it dies of that signal instead. */
   stopped: 0,
   /** The options are missing or invalid. */
   badOptions: 2,
@@ -15,7 +15,6 @@ export const workerExitCodes = {
   brokenInvariant: 70,
 } as const;
 
-/** The reason why a disk is refused. */
 export type DiskRefusal = 'damaged' | 'other version' | 'no disk' | 'other cluster' | 'other node';
 
 export type ExitCode = (typeof workerExitCodes)[keyof typeof workerExitCodes];

@@ -7,11 +7,17 @@ import type { Scheduler } from './scheduler.js';
 export class WorkerPause {
   /** Whether the node has sent a datagram since it last reported that it has settled. */
   hasSent = false;
-  /** Takes the type of each message that the node sends or receives. Null while no type is watched for. */
+  /**
+   * Must be called with the type of each message that the node sends or receives. It pauses the worker's clock if the
+   * user has asked to pause at that type. Null while there is no such type.
+   */
   watcher: ((type: RuleMessageType) => void) | null = null;
   /** Whether this worker has stopped its own clock, and the supervisor has yet to follow. */
   #isAhead = false;
-  /** A worker that is resumed gets the current clock before the older ones that waited for it. */
+  /**
+   * The newest clock from the supervisor. Clocks can arrive out of order: a worker that is resumed gets the current one
+   * first, and then the older ones that were sent while it was paused.
+   */
   #newestClock = neverPausedClock;
   #pendingWork = 0;
   #afterWork: (() => void) | null = null;
@@ -60,7 +66,8 @@ export class WorkerPause {
 
   #settle(id: number): void {
     const { scheduler, hasSent } = this;
-    // The disk of a running node may never rest.
+    // We wait for pending work only in a pause. A running node may write to its disk without a break, and would then
+    // never answer.
     if (this.#pendingWork > 0 && scheduler.isPaused) {
       this.#afterWork = () => this.#settle(id);
       return;

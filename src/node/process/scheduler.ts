@@ -22,12 +22,15 @@ export type Clock = {
   clearAlarm(): void;
 };
 
-/** A message that the scheduler delays. In a pause, the user and new faults can reach it. */
+/**
+ * A message that the scheduler delays. While the cluster is paused, the user can deliver, drop or duplicate it, and a
+ * new fault rule can drop it.
+ */
 export type DelayedMessage = {
   readonly copy: MessageCopy;
   /** Whether it waits for the ordered messages of its sender that came before it. */
   readonly isOrdered?: boolean;
-  /** Whether a step waits for it (views/trace/steps.ts). */
+  /** Whether its arrival counts as a step for the arrow keys. That of a heartbeat does not (views/trace/steps.ts). */
   readonly isPartOfWave: boolean;
   /** Hands the message to the node, whatever the rules say. */
   deliver(): void;
@@ -46,13 +49,20 @@ export type Scheduler = {
   /** Lets all waits pass `speed` times as fast as the pace says. Their order stays the same. */
   setSpeed(speed: number): void;
   readonly pace: Pace;
-  /** Follows another reading of the running clock. In a pause, only a step ends the waits that are due. */
+  /**
+   * Applies a change of the cluster's running clock, such as a pause or a resume. `isStep` means that the user steps
+   * the paused cluster, which moves the clock forward. In a pause, only such a step fires the timers and delivers the
+   * datagrams that are due.
+   */
   setRunningClock(clock: RunningClock, isStep: boolean): void;
   /** Whether a user has paused the cluster. */
   readonly isPaused: boolean;
-  /** Whether the cluster waits for its screen. */
+  /** Whether the cluster is on hold: paused by the program itself, for example until the screen has caught up. */
   readonly isOnHold: boolean;
-  /** Says that all messages that were sent before the next step have been received. */
+  /**
+   * Notes that the worker has read its socket, and reports that it has settled (pause.ts). All datagrams received so
+   * far then count as sent before the next step of the paused cluster. See `isUnsettled`.
+   */
   markSettled(): void;
   runningMs(): number;
   /** When the next wait ends, in running time; null if there is none. */
@@ -83,8 +93,9 @@ type ScheduledWait = {
    */
   wasPostponed: boolean;
   /**
-   * Whether this datagram has come since the cluster last settled. If a step follows, then its sender has heard of that
-   * step before us, and its wait counts from the time after the step.
+   * Whether this datagram arrived while the clock was stopped, and after the last `markSettled`. If the paused cluster
+   * is stepped next, the sender heard of that step before we did, and sent the datagram at the new time. So the step
+   * moves the datagram's due time forward together with the clock.
    */
   isUnsettled: boolean;
 };
@@ -172,14 +183,18 @@ export function createScheduler(options: {
   const endDue = (): void => {
     const wasPaused = runningClock.isPaused;
     for (const wait of waits.takeDue(runningMs())) {
-      // One of these waits may have sent a message that the cluster pauses at.
+      // An earlier wait in this loop may have paused the clock, by sending a message of a type that the user wants to
+      // pause at. The remaining waits then go back into the queue.
       if (runningClock.isPaused && !wasPaused) waits.add(wait);
       else wait.onDue();
     }
     setAlarm();
   };
 
-  /** Delivers what has arrived in a hold at once, so that neither a newer datagram nor a timer overtakes it. */
+  /**
+   * Called when a hold ends. Immediately delivers the datagrams that are already due, such as those that arrived during
+   * the hold, so that no newer datagram or timer overtakes them.
+   */
   const endHold = (heldAtMs: number): void => {
     for (const wait of waits.takeDue(heldAtMs)) {
       if (wait.kind === 'timer' || runningClock.isPaused) waits.add(wait);
@@ -216,7 +231,8 @@ export function createScheduler(options: {
       const beforeMs = runningMs();
       runningClock = next;
       const nowMs = runningMs();
-      // This worker has heard of a pause late. No wait that it has begun since may last longer for that.
+      // The clock has jumped back, because this worker heard of a pause late and its clock ran on meanwhile. A wait
+      // that began in that time would now be too long, so no wait may end later than its full length from now.
       if (nowMs < beforeMs)
         for (const wait of waits.takeAll())
           waits.add({ ...wait, dueAtMs: Math.min(wait.dueAtMs, nowMs + wait.durationMs(pace) / speed) });

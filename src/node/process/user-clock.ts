@@ -1,6 +1,6 @@
 /**
- * The clock that a user's code reads. A worker may hear late of a hold, a pause or a change of pace. Even then this
- * clock never goes back, and no timer is early by it.
+ * The clock that a user's protocol reads with `host.now()`. A worker may hear late of a hold, a pause or a change of
+ * pace. Even then, this clock never goes back, and a timer never fires before this clock has reached its due time.
  */
 import { type ScaledClock, scaledMsAt, startScaledClock } from '../../faults/scaled-clock.js';
 import type { Scheduler } from './scheduler.js';
@@ -16,7 +16,10 @@ export class UserClock {
 
   constructor(private readonly scheduler: Scheduler) {}
 
-  /** A worker that is resumed gets the current clock before the older ones that waited for it. */
+  /**
+   * Applies a clock from the supervisor, unless it is outdated. Clocks can arrive out of order: a worker that is
+   * resumed gets the current one first, and then the older ones that were sent while it was paused.
+   */
   follow(clock: ScaledClock): void {
     if (clock.sinceMs >= this.#scaledClock.sinceMs) this.#scaledClock = clock;
   }
@@ -26,25 +29,31 @@ export class UserClock {
   }
 
   beginStep(): void {
-    // A pause that is heard late sets the running time back, but the messages that were delivered before are stepped.
+    // If the worker hears of a pause late, its running time jumps back. Messages that were delivered before the jump
+    // still get their steps, and such a step must not begin earlier than the delivery.
     this.#stepAtMs = Math.max(this.scheduler.runningMs(), this.scheduler.isPaused ? this.#deliveryAtMs : 0);
   }
 
-  /** The time at which the present step began. A long step may have missed a whole hold since. */
+  /**
+   * Returns `nowMs` for the moment at which the current step began. A user's code gets this instead of the present
+   * time, because the worker hears of no hold during a step, and would count the hold as running time.
+   */
   stepMs(): number {
     return this.nowMs(this.#stepAtMs);
   }
 
   /** Whole milliseconds since the start of the run. They follow slow motion and pauses. */
   nowMs(runningMs = this.scheduler.runningMs()): number {
-    // In a pause, a new pace counts from the latest time that any node has read.
+    // The supervisor starts a new pace at the latest time that any node has read (`sinceMs`). In a pause, that can be
+    // ahead of our own running time, so we read at least that time.
     this.readAtMs = Math.max(this.readAtMs, runningMs, this.#scaledClock.sinceMs);
     this.#scaledMs = Math.max(this.#scaledMs, Math.floor(scaledMsAt(this.#scaledClock, this.readAtMs)));
     return this.#scaledMs;
   }
 
   setTimer(delayMs: number, expire: () => void): void {
-    // No new reading: the process may have been stopped since the step, and may have missed holds.
+    // The due time counts from the last reading of the clock. A new reading could be too high: the process may have
+    // been stopped since the step, and may have missed holds. If the clock was never read, no timer can seem early.
     const dueAtMs = this.readAtMs === 0 ? null : this.#scaledMs + Math.floor(delayMs);
     const expireInTime = (): void => {
       const leftMs = dueAtMs === null ? 0 : dueAtMs - this.nowMs();
