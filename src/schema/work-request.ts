@@ -5,7 +5,8 @@ import type { Workload } from '../paxos/settings/workload.js';
 export type WorkRequest =
   /**
    * Asks a client to submit a value (in a replicated log, an operation). A null `client` means the first live client. A
-   * null `proposer` means the client's usual proposer. A typed value (`typedRequestId`) skips proposers that are down.
+   * null `proposer` means the client's usual proposer. But if the user typed the value (`requestId` is
+   * `typedRequestId`), a null `proposer` skips proposers that are down.
    */
   | {
       readonly type: 'propose';

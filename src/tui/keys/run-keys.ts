@@ -272,7 +272,10 @@ export function quitDashboard(state: State, facts: RunFacts): Transition {
 
 const interruptExitCode = signalExitCodes.SIGINT;
 
-/** Handles Ctrl-C. Like quitting, it may ask for confirmation. A second Ctrl-C then quits at once. */
+/**
+ * Handles Ctrl-C. Like quitting, it may ask for confirmation, and a second Ctrl-C then quits at once. In the
+ * playground, it never asks.
+ */
 export function interruptDashboard(state: State, facts: RunFacts): Transition {
   const isAsking = state.overlay?.type === 'question' && state.overlay.interruptMeansYes;
   if (isAsking || state.screen === 'closing' || state.screen === 'play')
