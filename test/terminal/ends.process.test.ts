@@ -132,7 +132,8 @@ describe.each([
     ['ctrl-z', (terminal) => terminal.press('\u001a')],
     ['SIGKILL', (terminal) => process.kill(pidIn(terminal), 'SIGKILL')],
   ])('after %s', async (_how, leave) => {
-    const script = `set -m; sh -c 'echo pid=$$; exec PAXOS_TUI run2 --sim --paused'; read _; echo shell; read _`;
+    // The shell's own word on a stopped or killed job would end the line too.
+    const script = `set -m; exec 2>/dev/null; sh -c 'echo pid=$$; exec PAXOS_TUI run2 --sim --paused'; read _`;
     const terminal = kept(openInShell(script, size));
     // The emulator then ignores the mode, as GNU screen does by default.
     for (const final of hasAlternateScreen ? [] : ['h', 'l'])
@@ -140,10 +141,9 @@ describe.each([
     await terminal.until(/SAFE +run2[\s\S]*─/);
     leave(terminal);
     await terminal.until(/^/, () => terminal.written().includes('\u001b[?1049l'));
-    terminal.press('\n');
-    await terminal.until(/shell/);
-    const rows = terminal.screen().filter((row) => row !== '');
-    expect(rows.at(-1)).toBe('shell');
+    const rows = terminal.screen();
+    const { cursorX, cursorY } = terminal.emulator.buffer.active;
+    expect([cursorX, rows.slice(cursorY).join('')]).toEqual([0, '']);
     if (hasAlternateScreen) expect(rows[0]).toMatch(/^pid=/);
     expect(rows.some((row) => row.includes('─'))).toBe(!hasAlternateScreen);
   });
