@@ -27,7 +27,7 @@ async function createCluster() {
   };
   const journal = { watchArrivals() {}, add: vi.fn(), note: vi.fn(), nowMs: () => 0, backpressure: { isFull: false } };
   const runtimeSettings = new RuntimeSettings(preset, 'full', journal);
-  const supervisor = new Supervisor({ preset, journal, runtimeSettings } as never);
+  const supervisor = new Supervisor({ preset, journal, runtimeSettings, workerPath: 'worker.cjs' } as never);
   const worker = {
     node,
     incarnation: 1,
@@ -42,7 +42,12 @@ async function createCluster() {
   Object.assign(supervisor.workerSlots.get(node) ?? expect.fail('run has a node 1'), { worker });
   const rollCall = { complete() {}, whenAnswered: vi.fn() };
   const carryOut = vi.fn(async () => ({ ok: true }));
-  const plan = { plannedFaults: () => null, whenDuePerformed() {}, onResumed() {} };
+  const plan = {
+    faults: null as object | null,
+    plannedFaults: () => plan.faults,
+    whenDuePerformed() {},
+    onResumed() {},
+  };
   const pause = new ClusterPause({
     preset,
     journal,
@@ -66,6 +71,7 @@ async function createCluster() {
     worker,
     rollCall,
     carryOut,
+    plan,
   };
 }
 
@@ -154,6 +160,17 @@ describe('a worker that never settles', () => {
     void pause.request({ type: 'kill', node: nodeId(1) });
     await vi.advanceTimersByTimeAsync(900);
     expect([runtimeSettings.isPausedByUser, carryOut.mock.calls.length]).toEqual([false, 1]);
+  });
+
+  test('may be merely slow, so the steps that give way to a kill do not move the clock without it', async () => {
+    const { pause, runtimeSettings, plan } = await createHungCluster();
+    plan.faults = { nextAtMs: 5_000, runDueEvents: () => (plan.faults = null) };
+    void pause.request({ type: 'pause-cluster' });
+    const steps = Promise.all([1, 2].map(() => pause.request({ type: 'step-cluster' })));
+    void pause.request({ type: 'kill', node: nodeId(1) });
+    await vi.advanceTimersByTimeAsync(900);
+    expect(await steps).toMatchObject([{ ok: false }, { ok: false }]);
+    expect(runtimeSettings.runningMs()).toBe(0);
   });
 
   test('is called to the roll, and waited for until it is not responding', async () => {
