@@ -68,7 +68,7 @@ describe('our protocols', () => {
     for (const record of await recordsOf('run3', { untilMs: 1_800 })) judge.fold(record);
     expect(judge.finish({ kind: 'over', reason: 'the test is over' }).verdict.progress).toEqual({
       state: 'not judged',
-      text: expect.stringMatching(/^the run ended with work under way \(.* wait for a decision\), before the time/),
+      text: expect.stringMatching(/^the run ended with work under way \(.* wait for a decision\), too soon to tell/),
     });
   });
 

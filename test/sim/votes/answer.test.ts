@@ -103,7 +103,7 @@ describe('the answer', () => {
     ['(1,x) (2,y) - promised 2 2 1', 'Ballot 2 cannot have y.'],
     ['(2,x) (1,y) (3,x) promised 2 3 3', 'The run has votes that were overwritten since: (2,x) of A3.'],
     ['(1.1,x) (2.1,y) -', 'Paxos can reach this state. No value'],
-    ['(1,東京 tower)', '東京 tower is chosen'],
+    ['(1,東京 tower)', '"東京 tower" is chosen'],
   ])('to %s says: %s', (line, text) => {
     const given = statesOf(line);
     const answer = answerTo(given);

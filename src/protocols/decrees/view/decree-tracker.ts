@@ -135,7 +135,7 @@ function voteKey(message: Message): string | null {
 // Submitted values whose decree is not decided yet. With these values, the event log can say whether a client's value
 // was chosen.
 
-type Submission = { readonly decree: Decree; readonly values: readonly string[] };
+type Submission = { readonly decree: Decree; readonly values: readonly string[]; readonly newest: string };
 
 const submittedValuesMax = 8;
 
@@ -157,14 +157,21 @@ export class PendingSubmissions {
     }
     for (const effect of effects) {
       if (effect.type !== 'submit') continue;
-      const earlier = this.pendingValues(node, effect.decree).filter((value) => value !== effect.value);
-      this.open.set(node, { decree: effect.decree, values: [...earlier, effect.value].slice(-submittedValuesMax) });
+      const { decree, value } = effect;
+      const values = new Set([...this.pendingValues(node, decree), value]);
+      this.open.set(node, { decree, values: [...values].slice(-submittedValuesMax), newest: value });
     }
   }
 
-  /** Returns the values that `node` has submitted for this decree, the newest last: its own, and typed ones. */
+  /** Returns the values that `node` has submitted for this decree: its own, and those that the user has typed. */
   pendingValues(node: NodeId, decree: Decree): readonly string[] {
     const submission = this.open.get(node);
     return submission?.decree === decree ? submission.values : [];
+  }
+
+  /** Returns the value that `node` still asks for in this decree, or null. */
+  newestValue(node: NodeId, decree: Decree): string | null {
+    const submission = this.open.get(node);
+    return submission?.decree === decree ? submission.newest : null;
   }
 }
