@@ -118,6 +118,25 @@ describe('the word on a card', () => {
     expect(pendingWordOf(run.state, run.facts, first)).toBeNull();
   });
 
+  test('stands between a kill that no key asked for and its exit, and not after a restart', () => {
+    const run = lateRun();
+    const word = () => pendingWordOf(run.state, run.facts, first);
+    expect(word()).toBeNull();
+    run.script.process(first, { type: 'ending', how: 'kill' });
+    expect(word()).toBe('killing…');
+    run.script.process(first, {
+      type: 'exited',
+      code: null,
+      signal: 'SIGKILL',
+      expected: true,
+      crashPoint: null,
+      stderrTail: '',
+    });
+    expect(word()).toBeNull();
+    run.script.process(first, { type: 'spawned', pid: 7 });
+    expect(word()).toBeNull();
+  });
+
   test('goes if the record never comes, or the run ends', () => {
     const { state, facts } = lateRun().press('X');
     const wordAt = (nowMs: number) => pendingWordOf(reduce(state, { type: 'tick', nowMs }, facts).state, facts, first);

@@ -14,7 +14,7 @@ import { faultOfEvent, isNodeFault, isNodeFaultEvent } from '../../schema/node-f
 import type { SessionRequest } from '../../schema/session.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { isWorkRequest, type WorkRequest } from '../../schema/work-request.js';
-import type { NodeView } from '../../views/trace/node-view.js';
+import { isAlive, type NodeView } from '../../views/trace/node-view.js';
 import { nodeOf, nodesOf, type RunFacts } from './facts.js';
 import { networkFaultSettings } from './faults-in-force.js';
 import { isOnSteps, type PendingRequest, type PendingRequests, type ScreenCommand, type State } from './state.js';
@@ -45,7 +45,10 @@ export const pendingProcessRequest = (state: State, facts: RunFacts, id: NodeId)
 export function pendingWordOf(state: State, facts: RunFacts, id: NodeId): string | null {
   if (facts.kind !== 'live' || state.atEvent !== null || facts.endReason !== null) return null;
   const request = pendingProcessRequest(state, facts, id);
-  return request === undefined ? null : processChanges[request.type].word;
+  if (request !== undefined) return processChanges[request.type].word;
+  // The log tells of a kill before the exit is seen, and a caption can stop the picture between the two.
+  const node = nodeOf(facts, id);
+  return node?.announcedEnd === 'kill' && isAlive(node) ? processChanges.kill.word : null;
 }
 
 export function expectedNode(state: State, facts: RunFacts, id: NodeId | null): NodeView | null {

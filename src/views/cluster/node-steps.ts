@@ -43,6 +43,7 @@ export const createNodeView = (node: NodeId, label: string, roles: readonly Role
   isLeader: false,
   processState: 'starting',
   isSilent: false,
+  announcedEnd: null,
   pid: null,
   incarnation: 0,
   hasOriginalDisk: true,

@@ -46,6 +46,8 @@ export type NodeView = {
   readonly processState: ProcessState;
   /** Whether the supervisor has noted that the process does not answer. Read it with `isNotResponding`. */
   readonly isSilent: boolean;
+  /** How the supervisor said it would end the process. Null if it has announced nothing since the process started. */
+  readonly announcedEnd: 'stop' | 'kill' | null;
   readonly pid: number | null;
   /** Number of starts so far. */
   readonly incarnation: number;
