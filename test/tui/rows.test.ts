@@ -5,6 +5,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import type { Violation } from '../../src/checker/verdict/verdict.js';
 import { printable } from '../../src/views/words/printable.js';
 import { helpLines } from '../../src/tui/help.js';
+import { shortStates } from '../../src/tui/picture/cards.js';
 import { currentPage } from '../../src/tui/screens/page.js';
 import {
   factsOf,
@@ -170,6 +171,10 @@ describe('pages', () => {
     expect(text).toContain('accept-respects-promise');
     expect(text).not.toContain('…');
   });
+});
+
+test.each([...new Set(Object.values(shortStates)), 'cut', 'loss'])('the help explains the short word %s', (word) => {
+  expect(helpLines(`${word} small card`).flatMap(({ keys }) => keys.split(', '))).toContain(word);
 });
 
 test('a sentence with control characters loses no letter', async () => {

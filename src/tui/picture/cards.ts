@@ -54,7 +54,7 @@ const presences: { readonly [State in ProcessState]: Card['presence'] } = {
 };
 
 /** Each has at most four letters, which is the room in the smallest cell. */
-const shortStates: { readonly [State in Exclude<ProcessState, 'up'>]: string } = {
+export const shortStates: { readonly [State in Exclude<ProcessState, 'up'>]: string } = {
   paused: 'halt',
   stopped: 'down',
   killed: 'dead',
