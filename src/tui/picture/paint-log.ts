@@ -194,9 +194,15 @@ function cellSpan(cell: LogCell, width: number, { isInConflict, isUnderLoad, val
   // Under load, pieces of commands would flicker by. But a wrong value must be told from the right one.
   const isCount =
     !isWrong && (isBatch(cell) || (isUnderLoad && cell.count === 1 && widthOf(printable(cell.text)) > room));
-  const text = isCount ? `×${cell.count}` : values.cut(cell.text || (isVote ? '?' : '✓'), room);
+  const text = isCount ? countText(cell, isUnderLoad ? 0 : room) : values.cut(cell.text || (isVote ? '?' : '✓'), room);
   const look = isVote ? (isWrong ? 'bad' : 'voted') : isWrong ? 'badChip' : 'goodChip';
   return span(centred(`${isVote ? `(${text})` : text}${isWrong ? '!' : ''}`, width), look);
+}
+
+/** The size of a batch, in words where they fit. */
+function countText({ count }: FilledCell, room: number): string {
+  const words = `${count} commands`;
+  return words.length <= room ? words : `×${count}`;
 }
 
 function centred(text: string, width: number): string {

@@ -124,6 +124,20 @@ test("the tour's hole in the log has three replicas and the values A and B, and 
   ]);
 });
 
+test('a batch is named in words, and is a bare count only in the narrow cells of a load', async () => {
+  const cellsOf = async (plan: Parameters<typeof recordsOf>[1]) => {
+    const painted = paintedOf(factsOf(feedOf(await recordsOf('replicas', plan))), 78, 13);
+    return readCells(painted ?? expect.fail('no picture')).map(({ text }) => text);
+  };
+  const typed = ['put a 1', 'put b 2', 'put c 3', 'put d 4'].map(
+    (value) => [0, { type: 'propose', client: null, proposer: null, value }] as const,
+  );
+  expect(await cellsOf({ untilMs: 8_000, requests: typed })).toContainEqual(expect.stringMatching(/^\d commands$/));
+  const underLoad = await cellsOf({ untilMs: 8_000, requests: [[2_000, load]] });
+  expect(underLoad).toContainEqual(expect.stringMatching(/×\d/));
+  expect(underLoad.join()).not.toContain('commands');
+});
+
 test('a count of learned values does not look like a value', async () => {
   const facts = factsOf(feedOf(await recordsOf('multicast', { untilMs: 15_000, overrides: ['values=10'] })));
   for (const height of range(8, 30))
