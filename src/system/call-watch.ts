@@ -21,7 +21,7 @@ let endProcess: (() => void) | null = null;
  * must end the process.
  */
 export function callWatched<Result>(call: () => Result, onEndless: () => void): Result {
-  if (isDebugged) return call();
+  if (running === null && isDebugged()) return call();
   running ??= startWatcher();
   callNumber = (callNumber % 1_000_000_000) + 1;
   running[0] = callNumber;
@@ -42,7 +42,7 @@ export function silenceExit(): void {
 function startWatcher(): Int32Array {
   const cell = new Int32Array(new SharedArrayBuffer(4));
   Reflect.set(globalThis, Symbol.for(alarm), (call: number) => {
-    if (cell[0] === call) endProcess?.();
+    if (cell[0] === call && !isDebugged()) endProcess?.();
   });
   const workerData: Watched = { running: cell, limitMs: userCodeLimitMs, alarm };
   new Worker(`(${watch})()`, { eval: true, workerData, execArgv: [], env: {} }).unref();

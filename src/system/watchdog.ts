@@ -21,7 +21,7 @@ export function watchdog(step: () => boolean, limitMs: number): 'done' | 'endles
   };
   try {
     do context.slice = slice;
-    while (script.runInContext(context, isDebugged ? {} : { timeout: limitMs + sliceMs }));
+    while (script.runInContext(context, isDebugged() ? {} : { timeout: limitMs + sliceMs }));
     return 'done';
   } catch (error) {
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
@@ -31,7 +31,11 @@ export function watchdog(step: () => boolean, limitMs: number): 'done' | 'endles
   }
 }
 
-/** A step may stand at a breakpoint for any time. */
-export const isDebugged: boolean =
+const isStartedForDebugger =
   process.env.VSCODE_INSPECTOR_OPTIONS !== undefined ||
   [...process.execArgv, process.env.NODE_OPTIONS ?? ''].some((option) => option.includes('--inspect'));
+
+/** Whether a step may stand at a breakpoint, for any time. SIGUSR1 opens the inspector of a running process. */
+export const isDebugged = (): boolean =>
+  isStartedForDebugger ||
+  (process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined);
