@@ -10,7 +10,8 @@ import {
   notLearnedReason,
   liveLearners,
 } from '../views/cluster/course-checks.js';
-import type { ClusterView } from '../views/trace/node-view.js';
+import { type ClusterView, isNotResponding } from '../views/trace/node-view.js';
+import { notRespondingWord } from '../views/words/not-responding.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ExpectationState } from './verdict/verdict.js';
 import { formatQuantity, formatList } from '../views/words/words.js';
@@ -37,6 +38,8 @@ export type ExpectationFold = {
   state(elapsedMs: number): ExpectationState;
   /** Returns the check results for the learners' output (docs/multicast.md). Empty until a learner prints a value. */
   checks(): readonly LearnerOutputCheck[];
+  /** Names the nodes that are not responding, which may explain a missed outcome. Null if there are none. */
+  silenceText(): string | null;
 };
 
 /** A caller that has a view of the cluster can share it, and then folds each record into it first. */
@@ -78,6 +81,11 @@ export function createExpectation(sharedView?: ClusterView): ExpectationFold {
     },
     state: (elapsedMs) => plan?.state(elapsedMs, judge) ?? judge(elapsedMs),
     checks: () => learnerOutputChecks(view),
+    silenceText() {
+      const labels = [...view.nodes.values()].filter(isNotResponding).map(({ label }) => label);
+      if (labels.length === 0) return null;
+      return `${formatList(labels)} ${labels.length === 1 ? 'is' : 'are'} ${notRespondingWord}`;
+    },
   };
 }
 

@@ -101,7 +101,7 @@ export function watchSession(
     const state = expectation.state(elapsedMs);
     return {
       expectation: state,
-      stuck: undecidedReason(preset, state, judge.verdict().stuck),
+      stuck: undecidedReason(preset, state, judge.verdict().stuck ?? expectation.silenceText()),
       checks: expectation.checks(),
     };
   };
