@@ -118,6 +118,17 @@ test.each([
   });
 });
 
+test('a run whose clients only generate load can end with a minimal quorum', { tags: 'slow' }, () => {
+  const given = logSwarmPreset({ ...logBugSetupOf('forgets-mark'), members: 3, joiners: 0 }, []);
+  const workload = { type: 'load', operations: 4, outstanding: 1, bytes: 64, readsPercent: 0 } as const;
+  const preset = { ...given, clients: given.clients.map((client) => ({ ...client, workload })) };
+  const logProfile = { ...defaultLogProfile, runsPerMinimalQuorum: 1 };
+  expect(runLogSchedule({ preset, seed: 1, createMachine, logProfile, onRecord: () => {} })).toMatchObject({
+    mustFinish: true,
+    unfinishedWork: null,
+  });
+});
+
 /** A broken replica that ignores pre-vote replies which arrive after the pre-vote timeout. */
 function createHasty(options: MachineOptions): Machine {
   const machine = createMachine(options);

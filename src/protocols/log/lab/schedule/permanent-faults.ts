@@ -386,12 +386,13 @@ export function stopReplicasExcept(
   proposeFromClients(logFaultContext, clients, random);
 }
 
-/** Makes each client send one to four more operations, picked at random. */
+/** Makes each client send one to four more operations, picked at random. A generated load has none to pick from. */
 export function proposeFromClients(
   { world, operations }: LogFaultContext,
   clients: readonly NodeId[],
   random: Random,
 ): void {
+  if (operations.length === 0) return;
   for (const client of clients) {
     for (let more = random.between(1, 4); more > 0; more--) world.propose(client, pick(random, operations), null);
   }
