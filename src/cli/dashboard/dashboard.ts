@@ -1,5 +1,6 @@
 /** Starts the dashboard on its home screen, on a preset, or on a session that is already open. */
 import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { listPresets } from '../../preset/list.js';
 import { presetForMissingScript } from '../../preset/load.js';
 import { loadRun } from '../basics/load-run.js';
@@ -98,7 +99,7 @@ async function startDashboard(
   });
   const homeEntries = builtInEntries(presets, sketches);
   // The program loads its parts when they are needed, which fails once its own folder has been renamed.
-  const isMoved = (): boolean => installation.computer !== null && !existsSync(installation.workerPath);
+  const isMoved = (): boolean => installation.computer !== null && !existsSync(path.dirname(installation.workerPath));
   const listRunningClusters = installation.computer?.listRunningClusters;
   const code = await showDashboard({
     initialContent,
