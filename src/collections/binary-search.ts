@@ -5,7 +5,8 @@
  * must be true for all later items, too.
  */
 export function firstPlace<Item>(sorted: readonly Item[], isAfter: (item: Item) => boolean): number {
-  let [from, to] = [0, sorted.length];
+  let from = 0;
+  let to = sorted.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (isAfter(sorted[middle] as Item)) to = middle;

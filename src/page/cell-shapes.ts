@@ -80,10 +80,13 @@ function strokeOf(character: string, left: number, top: number, { width, height 
   if (character < '─' || character > '╰' || character.length > 1) return null;
   // A line of one pixel is sharp only in the middle of a pixel.
   const shift = heavyLines.includes(character) ? 0 : 0.5;
-  const [x, y] = [left + (width >> 1) + shift, top + (height >> 1) + shift];
-  const [right, bottom] = [left + width, top + height];
+  const x = left + (width >> 1) + shift;
+  const y = top + (height >> 1) + shift;
+  const right = left + width;
+  const bottom = top + height;
   if ('╭╮╰╯'.includes(character)) {
-    const [endX, endY] = ['╭╰'.includes(character) ? right : left, '╭╮'.includes(character) ? bottom : top];
+    const endX = '╭╰'.includes(character) ? right : left;
+    const endY = '╭╮'.includes(character) ? bottom : top;
     return `M${x} ${endY}V${y + (Math.sign(endY - y) * width) / 2}Q${x} ${y} ${endX} ${y}`;
   }
   if (character === '┄' || character === '╌') return `M${left} ${y}h${width / 4}m${width / 4} 0h${width / 4}`;

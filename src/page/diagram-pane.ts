@@ -68,7 +68,9 @@ export class DiagramPane {
 
   select(row: number): void {
     this.#selected = row;
-    const [top, height, rowHeight] = [row * this.#px(sizes.row), this.#pane.clientHeight, this.#px(sizes.row)];
+    const top = row * this.#px(sizes.row);
+    const height = this.#pane.clientHeight;
+    const rowHeight = this.#px(sizes.row);
     const { scrollTop } = this.#pane;
     if (top < scrollTop + rowHeight || top > scrollTop + height - 2.5 * rowHeight) {
       this.#pane.scrollTop = top - height * 0.45;
@@ -144,7 +146,8 @@ export class DiagramPane {
   }
 
   #draw(): void {
-    const [story, columns] = [this.#story, this.#columns];
+    const story = this.#story;
+    const columns = this.#columns;
     if (story === null || columns === null) return;
     const rowHeight = this.#px(sizes.row);
     const rowCount = this.hidesFuture ? this.#selected + 1 : story.rows.length;
@@ -275,15 +278,20 @@ export class DiagramPane {
   }
 
   #arrow({ from, to, view, sentRow, endRow }: Arrow, yOf: (row: number) => number, isOwn: boolean): HTMLElement {
-    const [x1, x2, y1, y2] = [this.#xOfNode(from), this.#xOfNode(to), yOf(sentRow), yOf(endRow)];
+    const x1 = this.#xOfNode(from);
+    const x2 = this.#xOfNode(to);
+    const y1 = yOf(sentRow);
+    const y2 = yOf(endRow);
     const isFateHidden = this.hidesFuture && endRow > this.#selected;
     const isLost = !isFateHidden && isLostMessage(view);
     const isOpen = isFateHidden || (view.endedAtMs === null && !isLost);
     const length = Math.hypot(x2 - x1, y2 - y1);
-    const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
+    const dx = (x2 - x1) / length;
+    const dy = (y2 - y1) / length;
     // The cross of a lost message stands just before its receiver, so that it cannot be taken for another node's.
     const gap = isLost ? Math.min(10, 0.3 * length) : 5;
-    const [tipX, tipY] = [x2 - dx * gap, y2 - dy * gap];
+    const tipX = x2 - dx * gap;
+    const tipY = y2 - dy * gap;
     const tip = isLost
       ? `M${tipX - 5} ${tipY - 5}l10 10m0 -10l-10 10`
       : `M${tipX - dx * 9 - dy * 4} ${tipY - dy * 9 + dx * 4}L${tipX} ${tipY}` +

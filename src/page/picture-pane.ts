@@ -96,7 +96,8 @@ export class PicturePane {
   /** A new scene ends the motion. */
   show(scene: PageScene, selection: Selection): void {
     if (scene !== this.#scene) this.#motion = null;
-    [this.#scene, this.#selection] = [scene, selection];
+    this.#scene = scene;
+    this.#selection = selection;
     this.#draw();
   }
 
@@ -151,7 +152,8 @@ export class PicturePane {
     const corner = this.#cells.firstElementChild?.getBoundingClientRect();
     if (this.#drawn === null || corner === undefined) return null;
     const { scene, arrangement, cell } = this.#drawn;
-    const [x, y] = [Math.floor((clientX - corner.left) / cell.width), Math.floor((clientY - corner.top) / cell.height)];
+    const x = Math.floor((clientX - corner.left) / cell.width);
+    const y = Math.floor((clientY - corner.top) / cell.height);
     const node = cardAt(arrangement, x, y);
     if (node !== null) return { node, messageKey: null };
     const routes = routesOf(scene.network, scene.picture, arrangement, this.#shownSelection.message?.key ?? null);

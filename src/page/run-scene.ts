@@ -80,7 +80,8 @@ export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFa
 export function scenesBetween(before: RunScene, after: RunScene, story: RunStory): (progress: number) => RunScene {
   const progressIn = ({ network }: RunScene): ReadonlyMap<string, number> =>
     new Map(network.messages.map(({ key, progress }) => [key, progress]));
-  const [starts, ends] = [progressIn(before), progressIn(after)];
+  const starts = progressIn(before);
+  const ends = progressIn(after);
   const delivered = before.messages.filter(
     ({ key, flight }) => !ends.has(key) && (story.arrivalOf(flight) ?? Number.POSITIVE_INFINITY) <= after.event,
   );

@@ -88,7 +88,8 @@ function issuePathOf(issue: v.BaseIssue<unknown>): DataPath {
 
 export function invalidPreset(source: UncheckedPreset, problems: readonly Problem[]): PresetResult {
   const sentences = problems.map(({ path, text, isMissing }) => {
-    const [location, key] = [source.locationOf(path), formatPath(path)];
+    const location = source.locationOf(path);
+    const key = formatPath(path);
     const isKeyNamed = path.length === 0 || location.startsWith(`--set ${key}=`);
     const where = isKeyNamed ? '' : `${key}${isMissing ? '' : ':'} `;
     return `${location}: ${where}${text}`;

@@ -119,7 +119,8 @@ export class StandaloneNodes implements RequestReceivers {
       ...this.#configuration[group],
       ...others.filter((node) => groupOf(node) === group),
     ];
-    const [clients, proposers] = [all('clients'), all('proposers')];
+    const clients = all('clients');
+    const proposers = all('proposers');
     return { ...this.#configuration, clients, proposers, acceptors: all('acceptors'), learners: all('learners') };
   }
 

@@ -54,7 +54,8 @@ function watch(): void {
   const { running, limitMs, alarm }: Watched = process.getBuiltinModule('node:worker_threads').workerData;
   // Time is counted in looks, of which a paused process takes none.
   const lookMs = 250;
-  let [seen, looks] = [0, 0];
+  let seen = 0;
+  let looks = 0;
   setInterval(() => {
     const call = Atomics.load(running, 0);
     looks = call !== 0 && call === seen ? looks + 1 : 0;

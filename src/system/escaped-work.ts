@@ -176,10 +176,8 @@ function rejectionOf(promise: object): string | null {
   const shown = inspect(promise, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
   const [, reason] = /^[^{]*\{\s*<rejected> (.*?)(?:,\s+\[?Symbol\(|\s*\}$)/s.exec(shown) ?? [];
   if (reason === undefined) return null;
-  const [line, place] = [
-    reason.replace(/\n +at .*/s, '').replace(/\s+/g, ' '),
-    placeOfStack(reason.replace(/ \{$/gm, '')),
-  ];
+  const line = reason.replace(/\n +at .*/s, '').replace(/\s+/g, ' ');
+  const place = placeOfStack(reason.replace(/ \{$/gm, ''));
   const text = line.length <= rejectionLengthMax ? line : `${line.slice(0, rejectionLengthMax)}...`;
   return place === null ? text : `${text} (at ${place})`;
 }

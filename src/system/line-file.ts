@@ -64,7 +64,8 @@ export class LineFile {
 
   /** Closes the file. Returns null if every write succeeded, or an error message that begins with the path. */
   close(): string | null {
-    const [file, problem] = [this.#descriptor, this.#problem];
+    const file = this.#descriptor;
+    const problem = this.#problem;
     if (file !== null && problem !== null) ftruncateSync(file, this.#wholeLinesEnd);
     if (file !== null) closeSync(file);
     if (problem === null) return null;

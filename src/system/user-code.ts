@@ -33,7 +33,8 @@ export function runUserStep(step: () => boolean, limitMs: number, print: Print, 
 
 function confined(print: Print, run: (releaseConsole: () => void) => End): End {
   const release = captureConsole(print);
-  const [endWatch, outerWatch] = [watchForEscapes(), setUserCodeWatch(watch)];
+  const endWatch = watchForEscapes();
+  const outerWatch = setUserCodeWatch(watch);
   try {
     return run(release);
   } finally {

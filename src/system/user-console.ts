@@ -13,17 +13,27 @@ const mainRealm: typeof globalThis = runInThisContext('globalThis');
 
 /** Hands each line to `print` that is written to `console` or to the standard streams, until the result is called. */
 export function captureConsole(print: Print): () => void {
-  const [outer, { console }, { stdout, stderr, exit }] = [capture, globalThis, process];
-  const [writeOut, writeError, mainConsole] = [stdout.write, stderr.write, mainRealm.console];
+  const outer = capture;
+  const { console } = globalThis;
+  const { stdout, stderr, exit } = process;
+  const writeOut = stdout.write;
+  const writeError = stderr.write;
+  const mainConsole = mainRealm.console;
   const stream = { write } as NodeJS.WriteStream;
   userConsole ??= new Console({ stdout: stream, stderr: stream, colorMode: false, ignoreErrors: false });
   capture = print;
-  [globalThis.console, mainRealm.console] = [userConsole, userConsole];
-  [stdout.write, stderr.write, process.exit] = [write, write, refuseToExit];
+  globalThis.console = userConsole;
+  mainRealm.console = userConsole;
+  stdout.write = write;
+  stderr.write = write;
+  process.exit = refuseToExit;
   return () => {
     capture = outer;
-    [globalThis.console, mainRealm.console] = [console, mainConsole];
-    [stdout.write, stderr.write, process.exit] = [writeOut, writeError, exit];
+    globalThis.console = console;
+    mainRealm.console = mainConsole;
+    stdout.write = writeOut;
+    stderr.write = writeError;
+    process.exit = exit;
   };
 }
 

@@ -253,7 +253,8 @@ export class PastVerdicts {
   verdictAt(event: number): Verdict {
     const index = this.#events.findLastIndex((each) => each <= event);
     const change = this.#changes.findLast((each) => each.event <= event);
-    const [pending, sinceMs] = [this.#pending[index], this.#sinceMs[index]];
+    const pending = this.#pending[index];
+    const sinceMs = this.#sinceMs[index];
     if (change === undefined || pending === undefined || sinceMs === undefined) {
       throw new Error(`the checker's verdict at event ${event} is not stored`);
     }

@@ -129,7 +129,8 @@ function logMatchesOf({ state }: Store, timeline: Timeline): LogMatches {
   const key = `${eventLogFilterKey(state)}\n${state.eventLog.search}`;
   const known = logMatchesByRun.get(timeline);
   if (known?.key === key) return known;
-  const [isInLog, isFound] = [eventLogMatcher(state), textMatcher(state.eventLog.search, lineHasWords)];
+  const isInLog = eventLogMatcher(state);
+  const isFound = textMatcher(state.eventLog.search, lineHasWords);
   const matches = new LogMatches(key, (line) => isInLog(line) && isFound(line), mergesRepeats(state));
   logMatchesByRun.set(timeline, matches);
   return matches;

@@ -74,7 +74,8 @@ export class Clocks {
 
   /** Returns the time between two timestamps, or null unless both come from the same monotonic clock. */
   msBetween(one: ReportTime, other: ReportTime): number | null {
-    const [first, second] = [this.clockOf(one.node, one.incarnation), this.clockOf(other.node, other.incarnation)];
+    const first = this.clockOf(one.node, one.incarnation);
+    const second = this.clockOf(other.node, other.incarnation);
     return first.isMonotonic && first.name === second.name ? other.atMs - one.atMs : null;
   }
 }

@@ -66,7 +66,8 @@ export class LostDisks {
   #noteExcess(atMs: number): void {
     const { nodes, lostMax } = this.#voters;
     if (this.#lost.size + this.#empty.size <= lostMax) return;
-    const [names, isOne] = [this.#labels(this.#lost), this.#lost.size === 1];
+    const names = this.#labels(this.#lost);
+    const isOne = this.#lost.size === 1;
     const lost = `${names} lost ${isOne ? 'its disk' : 'their disks'}`;
     const empty = this.#lost.size > lostMax ? '' : ` before ${this.#labels(this.#empty)} had voted`;
     const allowed = `${lostMax === 0 ? 'none' : `only ${lostMax}`} of ${nodes.length}`;

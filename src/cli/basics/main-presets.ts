@@ -15,7 +15,9 @@ const hasAcceptors =
   (ids: string): Fit =>
   ({ configuration }) =>
     configuration.acceptors.join(' ') === ids;
-const [isA1Alone, hasA1ToA3, hasA3ToA5] = [hasAcceptors('1'), hasAcceptors('1 2 3'), hasAcceptors('3 4 5')];
+const isA1Alone = hasAcceptors('1');
+const hasA1ToA3 = hasAcceptors('1 2 3');
+const hasA3ToA5 = hasAcceptors('3 4 5');
 
 const hasRivals: Fit = ({ configuration, clients }) => configuration.proposers.length > 1 && clients.length > 1;
 

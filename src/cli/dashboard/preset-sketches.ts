@@ -35,7 +35,8 @@ function sketchOf({ configuration }: Preset): ClusterSketch {
 }
 
 /** More nodes than these teach nothing new, and each is a process. `--set` allows more. */
-const [votersMax, othersMax] = [9, 5];
+const votersMax = 9;
+const othersMax = 5;
 
 function setupOf(preset: Preset): PresetSetup {
   const lossRatio = preset.rules.find((rule) => rule.lossRatio > 0)?.lossRatio ?? 0;

@@ -39,7 +39,8 @@ export function addAskCommand(program: Command, installation: Installation, setE
     )
     .addHelpText('after', helpText)
     .action(async (words: readonly string[], { withoutRule }: { readonly withoutRule?: true | string }) => {
-      const [typed, options] = [words.join(' '), program.opts<RunOptions>()];
+      const typed = words.join(' ');
+      const options = program.opts<RunOptions>();
       const number = /^\d+$/.test(typed) ? Number(typed) : null;
       const rule = withoutRule === undefined ? 0 : withoutRule === true ? 1 : Number(withoutRule);
       const { length } = [...typed];

@@ -226,11 +226,13 @@ export class CounterChecker extends FinalReadChecker {
   protected findReadProblems(): readonly FinalReadProblem[] {
     return [...this.finalReads.values()].flatMap((read) => {
       const open: number[] = [];
-      let [acknowledged, last]: [number, HostedOperation | null] = [0, null];
+      let acknowledged = 0;
+      let last: HostedOperation | null = null;
       for (const [addition, delta] of this.#additions) {
-        if (outcomeOf(addition) === 'done' && precedes(addition, read))
-          [acknowledged, last] = [acknowledged + delta, addition];
-        else open.push(delta);
+        if (outcomeOf(addition) === 'done' && precedes(addition, read)) {
+          acknowledged += delta;
+          last = addition;
+        } else open.push(delta);
       }
       const value = counterValueOf(read);
       const isPossible = value === null || isSumOfSome(open, value - acknowledged);

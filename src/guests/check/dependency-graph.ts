@@ -185,7 +185,8 @@ export class DependencyGraph {
   ): readonly Dependency[] | null {
     const visitedFrom = new Int32Array(2 * this.size);
     const reachedBy: (readonly [before: number, edge: Dependency])[] = [];
-    let [budget, round] = [searchedEdgesMax, 0];
+    let budget = searchedEdgesMax;
+    let round = 0;
     const searchFrom = (start: number, lengthMax: number): readonly Dependency[] | null => {
       round++;
       let reached = [start];

@@ -250,7 +250,8 @@ export class KafkaChecker implements WorkloadChecker {
   }
 
   #reportLost(key: string, { offset, message, operation }: SeenMessage, { before, poll }: Gap): void {
-    const [who, where] = [this.#label(operation.node), this.#label(poll.node)];
+    const who = this.#label(operation.node);
+    const where = this.#label(poll.node);
     const text =
       `${where} answered a read of Kafka log "${key}" and jumped over offset ${offset} to offset ${before}. ` +
       `But ${who} confirmed that it stored the value ${shortenedText(message)} at the skipped offset`;
@@ -283,7 +284,8 @@ export class KafkaChecker implements WorkloadChecker {
     const answer = completion?.answer ?? {};
     const part = (field: unknown): string => shortenedText(canonicalJson(Object(field)[key]));
     const message = shortenedText(canonicalJson(request.msg));
-    const [who, where] = [this.#label(client), this.#label(node)];
+    const who = this.#label(client);
+    const where = this.#label(node);
     switch (request.type) {
       case 'send':
         return `${where} confirms that it stored the value ${message} from ${who} at offset ${offsetOf(answer.offset)}`;

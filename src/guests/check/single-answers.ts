@@ -29,7 +29,8 @@ abstract class AnswerChecker implements WorkloadChecker {
 
 export class EchoChecker extends AnswerChecker {
   protected reportWrongAnswer({ request, completion, callOrigin, node, client }: AnsweredOperation): boolean {
-    const [sent, got] = [canonicalJson(request.echo), canonicalJson(completion.answer.echo)];
+    const sent = canonicalJson(request.echo);
+    const got = canonicalJson(completion.answer.echo);
     if (sent === got) return false;
     this.violations.addViolation(
       'same-payload',

@@ -76,7 +76,8 @@ const jsonText = (value: unknown): string => stringifyExactJson(value) ?? 'nothi
 function isDeepEqual(one: unknown, other: unknown): boolean {
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return one === other;
   if (Array.isArray(one) !== Array.isArray(other)) return false;
-  const [a, b] = [Object.entries(one), other as { readonly [name: string]: unknown }];
+  const a = Object.entries(one);
+  const b = other as { readonly [name: string]: unknown };
   return a.length === Object.keys(b).length && a.every(([name, value]) => name in b && isDeepEqual(value, b[name]));
 }
 
@@ -137,7 +138,8 @@ function createLastWriteWinsStore(random: Random): KeyValueStore {
   let now = 0;
   const any = () => stores[random.between(0, storeCopyCount - 1)] ?? new Map();
   const gossip = (): void => {
-    const [one, other] = [any(), any()];
+    const one = any();
+    const other = any();
     for (const [key, written] of one) if (written.at > (other.get(key)?.at ?? -1)) other.set(key, written);
   };
   const read = (key: string): unknown => {

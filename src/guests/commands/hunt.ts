@@ -141,7 +141,8 @@ async function search(
     shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
   }
   progress.clear();
-  const [signal, shortest] = [receivedSignal(), shrunk ?? hunt.shortest];
+  const signal = receivedSignal();
+  const shortest = shrunk ?? hunt.shortest;
   const tried = `tried ${formatQuantity(scheduleCount, 'schedule')} with seed ${seed} (repeat with --seed ${seed})`;
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);

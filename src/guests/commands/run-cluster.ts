@@ -115,7 +115,8 @@ async function judgeCluster(
     printNotice(start.reason);
     return start.problem === 'no such program' ? exitCodes.badInput : exitCodes.notInTime;
   }
-  const [verdict, result] = [watch.verdict(), watch.result(null)];
+  const verdict = watch.verdict();
+  const result = watch.result(null);
   const seed = watch.preset()?.seed ?? 0;
   if (cost !== null) printLines(runCostLines(cost, costFold.spreadingCount), options);
   printResult(verdict, result, liveSeedText(seed), options);
@@ -142,7 +143,8 @@ function writeJunitReport(
   cost: RunCost | null = null,
 ): void {
   if (junitFile === undefined) return;
-  const [verdict, preset] = [watch.verdict(), watch.preset()];
+  const verdict = watch.verdict();
+  const preset = watch.preset();
   const findings = preset === null ? [] : propertyFindings(verdict, protocolOf(preset.configuration));
   const isOpen = problem !== null && verdict.state !== 'violated';
   const report = {
@@ -156,10 +158,14 @@ function writeJunitReport(
 
 /** Waits until all records are checked, since programs may send faster than the checker works. */
 export async function waitForJudge(watch: SessionWatch, isDone: () => boolean): Promise<void> {
-  let [lastMs, sinceMs] = [watch.lastRecordMs(), performance.now()];
+  let lastMs = watch.lastRecordMs();
+  let sinceMs = performance.now();
   while (!isDone() && performance.now() - sinceMs < judgeIdleTimeoutMs) {
     await delay(20);
-    if (watch.lastRecordMs() !== lastMs) [lastMs, sinceMs] = [watch.lastRecordMs(), performance.now()];
+    if (watch.lastRecordMs() !== lastMs) {
+      lastMs = watch.lastRecordMs();
+      sinceMs = performance.now();
+    }
   }
 }
 

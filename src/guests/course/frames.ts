@@ -90,7 +90,8 @@ export function readFrames(
     while (all.length >= 4) {
       const end = 4 + all.readUInt32LE();
       if (all.length < end) break;
-      const [kind, body] = [all[4], all.subarray(5, end)];
+      const kind = all[4];
+      const body = all.subarray(5, end);
       all = all.subarray(end);
       if (kind === frameKinds.text) handlers.onMessage(JSON.parse(body.toString()));
       else

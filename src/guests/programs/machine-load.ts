@@ -50,7 +50,9 @@ export class MachineLoad {
 
   /** Samples the CPU times and sets how fast `loadAdjustedTimeMs` advances. Call it about once a second. */
   update(): void {
-    const [before, now, nowMs] = [this.#last, this.#read(), this.#nowMs()];
+    const before = this.#last;
+    const now = this.#read();
+    const nowMs = this.#nowMs();
     const passedMs = nowMs - this.#lastMs;
     this.#loadAdjustedMs = this.loadAdjustedTimeMs();
     const taken = before === null || now === null ? 0 : processorShareOfOthers(before, now);

@@ -333,7 +333,8 @@ class HostedSession {
 
   #deliver(envelope: HostedEnvelope): void {
     const { node } = envelope.to;
-    const [service, program] = [this.#services.get(node), this.#programs.find(node)];
+    const service = this.#services.get(node);
+    const program = this.#programs.find(node);
     if (service !== undefined) this.#network.send(deliverToService(this.#run.traceReporter, envelope, service));
     else if (program !== undefined) this.#deliverToProgram(envelope, program);
     else this.#clients.get(node)?.handleMessage(envelope);

@@ -68,13 +68,16 @@ function scheduleOf(
     ...processes.launches.map((event, index) => ({ event, order: index })),
     ...processes.signals.map((event) => ({ event, order: event.launchCount - 0.5 })),
   ].sort((a, b) => a.event.atMs - b.event.atMs || a.order - b.order);
-  const [first, running, paused] = [new Map<number, Launch>(), new Map<number, Launch>(), new Set<number>()];
+  const first = new Map<number, Launch>();
+  const running = new Map<number, Launch>();
+  const paused = new Set<number>();
   const faults: ScriptFault[] = [];
   for (const { event } of events) {
     const { lineNumber } = event;
     if ('id' in event) {
       const { id, client } = event;
-      const [twin, earlier] = [running.get(id), first.get(id)];
+      const twin = running.get(id);
+      const earlier = first.get(id);
       if (twin !== undefined)
         mistakes.push({ lineNumber, reason: `process ${id} was already started on line ${twin.lineNumber}` });
       if (earlier !== undefined && earlier.client?.value !== client?.value)

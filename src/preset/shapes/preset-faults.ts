@@ -194,7 +194,8 @@ function linkShape(protocol: Protocol, about: string) {
 
 /** A ratio alone, or with links and types after it. */
 function shareShape(verb: string, about: string) {
-  const [ratio, words] = [ratioShape(about), describe(v.pipe(v.string(), v.regex(/\S\s+\S/)), about)];
+  const ratio = ratioShape(about);
+  const words = describe(v.pipe(v.string(), v.regex(/\S\s+\S/)), about);
   const either = v.lazy((input) =>
     input === undefined ? v.union([ratio, words]) : v.is(words, input) ? words : ratio,
   );

@@ -64,7 +64,8 @@ export function slideRowsOf(records: readonly TraceRecord[], after: number, layo
     hasEffect: boolean,
   ): SlideRow | null => {
     const { from, to, message, sender, event } = copy;
-    const [words, phase] = [labelOf(message, wording), messagePhase(message.type)];
+    const words = labelOf(message, wording);
+    const phase = messagePhase(message.type);
     const key = `${deliveryOutcome === 'lost'} ${from} ${to} ${words}`;
     const isSurplus = rows.some((row) => hasBox(row, to) && row.arrows[0]?.label.startsWith(words) === true);
     // Examples of routine messages: heartbeats, decisions, resends, and replies that arrive after the quorum is

@@ -30,9 +30,14 @@ export type Slide = {
   readonly isViolation: boolean;
 };
 
-const [width, height, margin] = [1600, 900, 30];
-const [rowsTop, rowsBottom] = [150, 752];
-const [lineHeight, arrowHeight, rowGapMax] = [28, 44, 40];
+const width = 1600;
+const height = 900;
+const margin = 30;
+const rowsTop = 150;
+const rowsBottom = 752;
+const lineHeight = 28;
+const arrowHeight = 44;
+const rowGapMax = 40;
 const textWidth = width - 2 * margin;
 
 const styleSheet = [
@@ -69,7 +74,8 @@ function lifelineElement(nodes: readonly NodeId[], slide: Slide, nodeX: NodeX, c
   const { layout, downNodes } = slide;
   const [node] = nodes;
   if (node === undefined) return '';
-  const [x, boxWidth] = [nodeX(node), Math.min(140, columnWidth - 6)];
+  const x = nodeX(node);
+  const boxWidth = Math.min(140, columnWidth - 6);
   const [role, secondRole] = rolesOf(layout, node);
   const name = nodes.length > 1 ? `${labelOf(layout, node)}..${labelOf(layout, nodes.at(-1) ?? node)}` : null;
   const isDown = nodes.every((each) => downNodes.has(each));
@@ -165,7 +171,9 @@ function arrowsElement(arrows: SlideRow['arrows'], nodeX: NodeX): string {
   const isLost = deliveryOutcome === 'lost' || deliveryOutcome === 'refused';
   const colour = isLost ? colours.lost : phaseColours[phase];
   const xs = arrows.flatMap(({ from, to }) => [nodeX(from), nodeX(to)]);
-  const [x1, x2, y] = [minOf(xs), maxOf(xs), 34];
+  const x1 = minOf(xs);
+  const x2 = maxOf(xs);
+  const y = 34;
   const dashes = deliveryOutcome === 'delivered' ? {} : { 'stroke-dasharray': '12 8' };
   const ends = arrows.map(({ from, to }) => {
     const tip = arrowTip(isLost ? 'lost' : 'delivered', { x: nodeX(from) - nodeX(to), y: 0 }, { x: 0, y: 0 }, colour);

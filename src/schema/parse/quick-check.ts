@@ -104,7 +104,9 @@ export function compileValidator(schema: GenericSchema): FastValidator {
 }
 
 function numberCheck(rules: readonly PipeAction[]): FastValidator {
-  let [min, max, isWhole] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY, false];
+  let min = Number.NEGATIVE_INFINITY;
+  let max = Number.POSITIVE_INFINITY;
+  let isWhole = false;
   for (const rule of rules) {
     if (rule.type === 'integer') isWhole = true;
     else if (rule.type === 'min_value') min = Math.max(min, rule.requirement);

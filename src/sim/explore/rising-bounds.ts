@@ -154,7 +154,8 @@ export class RisingBounds<Step> {
     if (this.#layer.work >= this.#turnEnd || !this.#hasWork(this.#layer)) {
       const next = this.#nextLayer();
       if (next === null) return false;
-      [this.#layer, this.#turnEnd] = [next, next.work + workPerTurn];
+      this.#layer = next;
+      this.#turnEnd = next.work + workPerTurn;
     }
     const layer = this.#layer;
     const workBefore = this.steps + this.space.extraWork();
@@ -215,7 +216,8 @@ export class RisingBounds<Step> {
   }
 
   #nextLayer(): Layer | null {
-    let [best, leastWork]: [Layer | null, number] = [null, Number.POSITIVE_INFINITY];
+    let best: Layer | null = null;
+    let leastWork = Number.POSITIVE_INFINITY;
     for (const layer of this.#open) {
       const below = layer.sources.map((source) => source.layer);
       layer.height = maxOf(
@@ -230,7 +232,10 @@ export class RisingBounds<Step> {
         const work =
           ((layer.workBelow * shareOfWorkBelow + layer.work) * layer.weight + headStart) *
           (1 + slowdownPerHeight * layer.height);
-        if (best === null || work < leastWork) [best, leastWork] = [layer, work];
+        if (best === null || work < leastWork) {
+          best = layer;
+          leastWork = work;
+        }
       } else if (
         this.#open.every((other) => other === layer || other.isFinished || !isWithin(other.usage, layer.usage))
       )
@@ -377,7 +382,8 @@ export class RisingBounds<Step> {
 
   #layerOf(usage: Usage): Layer {
     return getOrAdd(this.#layers, `${usage}`, () => {
-      const [id, sum] = [this.#layers.size, usage.reduce((total, used) => total + used, 0)];
+      const id = this.#layers.size;
+      const sum = usage.reduce((total, used) => total + used, 0);
       const layer: Layer = {
         id,
         usage,

@@ -187,7 +187,8 @@ export function createShard(
     states: createVectorList(),
   }));
   const receptions = Array.from({ length: count }, () => space.createStateReceiver());
-  let [present, coming]: [VectorList, VectorList] = [createVectorList(), createVectorList()];
+  let present: VectorList = createVectorList();
+  let coming: VectorList = createVectorList();
   let done = 0;
   let transitions = 0;
   let violatingStep: ViolatingStep | null = null;

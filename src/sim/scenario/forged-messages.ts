@@ -24,7 +24,8 @@ export function injectCommand(
   { parse, expected, namesDisks }: MessageParser,
 ): CommandResult {
   const stray = namesDisks === true && sender.includes('#') ? parseNodeWithDisk(sender, cluster.nodesByName) : null;
-  const [from, to] = [stray?.node ?? cluster.nodesByName.get(sender), cluster.nodesByName.get(receiver)];
+  const from = stray?.node ?? cluster.nodesByName.get(sender);
+  const to = cluster.nodesByName.get(receiver);
   if (from === undefined || to === undefined)
     return requestRejected(`expected "FROM->TO", got "${sender}->${receiver}"`);
   const text = withCurrentMessageName(words, cluster.protocol);

@@ -14,7 +14,8 @@ export function diffLines(written: readonly string[], answered: readonly string[
   let from = 0;
   let to = 0;
   while (from < written.length || to < answered.length) {
-    const [old, now] = [written[from], answered[to]];
+    const old = written[from];
+    const now = answered[to];
     if (old !== undefined && old === now) {
       lines.push({ kind: 'same', text: old });
       from++;

@@ -218,7 +218,8 @@ function drawPace(
   random: Random,
   { baseDelayMaxMsChoices, runsPerDistantNodes }: NetworkFaultProfile,
 ): Pace {
-  const [hopMinMs, hopMaxMs] = [random.between(0, 2), pick(random, baseDelayMaxMsChoices)];
+  const hopMinMs = random.between(0, 2);
+  const hopMaxMs = pick(random, baseDelayMaxMsChoices);
   const distance = seededRandom(hashNumbers(seed, 0xfa2));
   const isFar = runsPerDistantNodes > 0 && distance.between(1, runsPerDistantNodes) === 1;
   const farMs = isFar ? pick(distance, [80, 200, 600]) : 0;

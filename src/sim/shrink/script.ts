@@ -76,7 +76,8 @@ export function scenarioText(
   createMachine: (options: MachineOptions) => Machine,
 ): string {
   const layout = layoutOfScript(script);
-  const [names, { requestCommand }] = [notationOf(layout), scenarioWordsOf(layout)];
+  const names = notationOf(layout);
+  const { requestCommand } = scenarioWordsOf(layout);
   const commands = script.commands.map((command) => formatMove(moveOfCommand(command, names, requestCommand)));
   const lines = [
     ...about.flatMap(commentLines),

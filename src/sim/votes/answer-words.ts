@@ -84,11 +84,9 @@ const hiddenVoteTexts = (given: AcceptorStates, history: readonly HistoryBallot[
 
 function choiceText(given: AcceptorStates, choice: Choice): string {
   if (choice.type !== 'none') {
-    const [value, voters, ballot] = [
-      valueWords(choice.value),
-      acceptorNames(choice.voters),
-      typedBallotText(given, choice.ballot),
-    ];
+    const value = valueWords(choice.value);
+    const voters = acceptorNames(choice.voters);
+    const ballot = typedBallotText(given, choice.ballot);
     return choice.type === 'chosen'
       ? `${value} is chosen: a quorum (${voters}) has voted for it in ballot ${ballot}.`
       : `In at least one run to this state, ${value} is chosen: a quorum (${voters}) votes for it in ballot ` +
@@ -137,7 +135,8 @@ function unreachableParagraphs(
   given: AcceptorStates,
   { vote, obstacle, history }: Answer<'unreachable'>,
 ): readonly string[] {
-  const [ballot, value] = [typedBallotText(given, vote.ballot), valueWords(vote.value)];
+  const ballot = typedBallotText(given, vote.ballot);
+  const value = valueWords(vote.value);
   const opening = 'Paxos cannot reach this state.';
   const quorumSize = quorumSizeOf(given);
   const rule = `Its proposer needs promises from ${quorumSize} of the ${given.votes.length} acceptors`;

@@ -56,7 +56,8 @@ type Stage = {
 /** Stands for all values that no shown ballot needs any more. */
 const spentValue = 7;
 /** A hidden ballot costs more than all the hidden votes in shown ballots together. */
-const [hiddenBallotCost, hiddenVoteCost] = [8, 1];
+const hiddenBallotCost = 8;
+const hiddenVoteCost = 1;
 
 /** Returns a history with the fewest hidden ballots. Returns null if there is none, or if the budget runs out. */
 export function findHistory(given: AcceptorStates, goal: HistoryGoal, budget: Budget): readonly HistoryBallot[] | null {

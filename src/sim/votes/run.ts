@@ -131,7 +131,8 @@ function startCommands(
   ownValues: Map<number, string>,
 ): readonly string[] {
   const { proposer } = ballot;
-  const [name, round] = [acceptorName(proposer), `round=${ballotParts(given, ballot.ballot).round}`];
+  const name = acceptorName(proposer);
+  const round = `round=${ballotParts(given, ballot.ballot).round}`;
   const own = ownValues.get(proposer);
   if (own !== undefined && (own === ballot.value || !usesOwnValue(ballot))) return [`ballot ${name} ${round}`];
   const { value } = coming.find((each) => each.proposer === proposer && usesOwnValue(each)) ?? ballot;

@@ -103,7 +103,9 @@ export async function openClient(
     await guessed?.close();
     node = await start(found);
     const lines = unconfirmed ?? [];
-    [app, stateMachine, unconfirmed] = [found, startApp(found, null), null];
+    stateMachine = startApp(found, null);
+    app = found;
+    unconfirmed = null;
     requestLog.forgetRequests();
     listener.onAppChanged();
     for (const line of lines) submitLine(line);

@@ -130,7 +130,8 @@ export function createMessageAuthentication(clusterKey: Uint8Array): MessageAuth
     others.set(name, other);
     return other;
   };
-  let [number, turn] = [0, 0];
+  let number = 0;
+  let turn = 0;
   /** A template for the header, filled with the fields that are the same in every datagram that this process sends. */
   const front = Buffer.alloc(headerBytes);
   front.set(versionHeader);

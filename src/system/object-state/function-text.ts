@@ -45,7 +45,8 @@ const isNative = (text: string): boolean => text.endsWith(') { [native code] }')
 function functionOf(text: string): AnyNode | null {
   for (const expression of [text, `{${text}}`, `class {${text}}`]) {
     // `new.target` needs a function around it.
-    const [before, after] = ['function f() { (', ') }'];
+    const before = 'function f() { (';
+    const after = ') }';
     const program = syntaxOf(before + expression + after);
     const node = program && nodesIn(program).find(({ start }) => start === before.length);
     if (!node) continue;

@@ -63,7 +63,9 @@ export class StateWriter {
 
   #write(root: object, ours: readonly unknown[], isThorough: boolean): Written {
     this.#numbers = new Map(ours.map((each, index) => [each, index]));
-    [this.#parts, this.#holder, this.#fields] = [[], null, noFields];
+    this.#parts = [];
+    this.#holder = null;
+    this.#fields = noFields;
     let text = this.#reference(root, 'this', 'field');
     const parts = this.#parts;
     // One question to the inspector serves all the parts that are known by then.
@@ -179,7 +181,8 @@ export class StateWriter {
     if ('object' in hidden) return `<${this.#numbers.get(object)}=${this.#numbers.get(hidden.object)}>`;
     this.#holder = object;
     const variables = hidden.own.map(([name, value]) => {
-      const [isBound, isPrivate] = [name[0] === '[', name[0] === '#'];
+      const isBound = name[0] === '[';
+      const isPrivate = name[0] === '#';
       this.#enterField(isBound || isPrivate ? fields : noFields, isBound ? null : name);
       return `${name}=${this.#reference(value, isBound ? field : name, isPrivate ? 'field' : 'variable')}`;
     });

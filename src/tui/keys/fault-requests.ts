@@ -179,10 +179,8 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
   if (node === null) return null;
   if (deed.type === 'within') {
     if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return null;
-    const [ended, request] = [
-      { ...deed.after, node: deed.node },
-      { ...deed.before, node: deed.node },
-    ];
+    const ended = { ...deed.after, node: deed.node };
+    const request = { ...deed.before, node: deed.node };
     const doneText = undoneText([ended].filter(isActiveFault), [request].filter(isActiveFault), facts);
     return { type: 'request', request, doneText };
   }

@@ -45,7 +45,8 @@ type PlayContext = { readonly playView: PlayView; readonly playState: NonNullabl
 const playPermission =
   (refusal: (at: PlayContext, state: State, facts: RunFacts) => string | null): Permission =>
   (state, facts) => {
-    const [{ playView }, { playState }] = [state, facts];
+    const { playView } = state;
+    const { playState } = facts;
     return playView === null || playState === null
       ? 'This key works only in the playground, where you deliver messages by hand.'
       : refusal({ playView, playState }, state, facts);
@@ -489,7 +490,8 @@ export const playKeys: readonly KeySection[] = [
 /** Wraps a key handler so that it runs only in the playground. On other screens, the key does nothing. */
 function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Transition): KeyEffect {
   return (state, facts) => {
-    const [{ playView }, { playState }] = [state, facts];
+    const { playView } = state;
+    const { playState } = facts;
     return playView === null || playState === null
       ? transitionTo(state)
       : effect(state, { playView, playState }, facts);

@@ -226,7 +226,8 @@ const wholeRunKeys: KeySection = {
 export const runKeys: readonly KeySection[] = [controlKeys, adjacentTargetKeys, wholeRunKeys];
 
 /** Limits for the playback speed, as factors. */
-const [slowest, quickest] = [1 / 16, 64];
+const slowest = 1 / 16;
+const quickest = 64;
 
 /** Changes the pace of the run or, during playback of past events, the playback speed. */
 function changePace(state: State, facts: RunFacts, direction: Direction): Transition {

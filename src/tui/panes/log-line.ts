@@ -149,7 +149,8 @@ const shifted = <Part extends Range>(ranges: readonly Part[], by: number): reado
   ranges.map((range) => ({ ...range, start: Math.max(0, range.start + by), end: Math.max(0, range.end + by) }));
 
 function withValues(text: string, values: readonly (Range & { readonly look: LookName })[], paint: Paint): string {
-  let [painted, at] = ['', 0];
+  let painted = '';
+  let at = 0;
   for (const { start, end, look } of values) {
     painted += paint(text.slice(at, start)) + paintAs(look, text.slice(start, end));
     at = end;

@@ -127,7 +127,8 @@ export class PastView {
   /** The log line or message that the user has opened to read in full; null if no such page is open. */
   expandedLine({ overlay }: State): ExpandedLine | null {
     if (overlay?.type !== 'line') return null;
-    const [line, message] = [this.panes.eventLog.chosen, this.panes.messages.chosen];
+    const line = this.panes.eventLog.chosen;
+    const message = this.panes.messages.chosen;
     const shown =
       overlay.pane === 'eventLog'
         ? line && ({ type: 'eventLog', event: line.event, line } as const)

@@ -91,7 +91,8 @@ export function eventAtColumn(column: number, { columns }: State, { events }: Ru
   if (cell < 0) return events.first;
   if (cell >= cells.length - 1) return 'present';
   // A binary search for the last event that is not after the middle of the cell, in running time.
-  let [low, high] = [events.first, events.total];
+  let low = events.first;
+  let high = events.total;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     if (events.timeMarks.runningTime.msAt(events.timeOf(middle)) <= (cell + 0.5) * cellMs) low = middle;

@@ -30,10 +30,15 @@ const styleOrCharacter = new RegExp(`(${stylePattern.source})|.`, 'gsu');
 /** Inverts parts of a painted row, which keep their colours. The ranges do not count the row's styles. */
 export function withInverted(row: string, ranges: readonly Range[]): string {
   if (ranges.length === 0) return row;
-  let [painted, match, at] = ['', '', 0];
+  let painted = '';
+  let match = '';
+  let at = 0;
   for (const [piece, style] of row.matchAll(styleOrCharacter)) {
     if (style === undefined && ranges.some(({ start, end }) => start <= at && at < end)) match += piece;
-    else [painted, match] = [painted + inverse(match) + piece, ''];
+    else {
+      painted = painted + inverse(match) + piece;
+      match = '';
+    }
     if (style === undefined) at += piece.length;
   }
   return painted + inverse(match);

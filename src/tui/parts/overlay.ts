@@ -17,7 +17,8 @@ export const withOverlay = (screen: readonly string[], { rows, top, left, width 
   screen.map((below, index) => {
     const row = rows[index - top];
     if (row === undefined) return below;
-    const [before, after] = [cellsOf(below, 0, left), cellsOf(below, left + width, widthOf(below))];
+    const before = cellsOf(below, 0, left);
+    const after = cellsOf(below, left + width, widthOf(below));
     return `${before}${before.includes('\u001b') ? resetStyle : ''}${row}${after}`;
   });
 

@@ -181,7 +181,8 @@ function widthsOf(groups: GroupsByColumn, { log }: Plan, width: number, { verbWi
   if (share >= 1) return withWideCards({ margin: cells > 0 ? 0 : spare >> 1, left, leftWire, rightWire, right });
   const yielded = (card: number, wire: number): number =>
     Math.max(0, Math.min(verbWire - wire, card - yieldingCardMin));
-  const [fromLeft, fromRight] = [yielded(left, leftWire), yielded(right, rightWire + spare)];
+  const fromLeft = yielded(left, leftWire);
+  const fromRight = yielded(right, rightWire + spare);
   const widths = {
     margin: 0,
     left: left - fromLeft,
@@ -300,7 +301,8 @@ function place({ bands, free, height }: Stacking, widths: Widths, width: number)
     y += bandHeight(band);
     const next = bands[index + 1];
     if (next === undefined) break;
-    const [fromX, toX] = [free?.column === 'left' ? networkX : 0, free?.column === 'right' ? networkX : width - 1];
+    const fromX = free?.column === 'left' ? networkX : 0;
+    const toX = free?.column === 'right' ? networkX : width - 1;
     walls.push({ y: y++, fromX, toX, above: band.side, below: next.side });
   }
   if (free !== null) placeColumn(free.stacks, free.column, 0, height);

@@ -60,13 +60,15 @@ export class Grid {
   /** Returns the rows as styled text. */
   rows(): readonly string[] {
     return Array.from({ length: this.height }, (_, y) => {
-      let [row, run] = ['', ''];
+      let row = '';
+      let run = '';
       let look: LookName = 'plain';
       for (let index = y * this.width; index < (y + 1) * this.width; index++) {
         const next = this.#looks[index] ?? 'plain';
         if (next !== look) {
           row += paintAs(look, run);
-          [run, look] = ['', next];
+          run = '';
+          look = next;
         }
         run += this.#characters[index];
       }

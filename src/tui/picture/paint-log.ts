@@ -149,7 +149,8 @@ export function paintLog(
   const isTitleRow = [...arrangement.cards.values()].every(({ y, wire }) => wire.column === 'left' || y !== place.y);
   if (isTitleRow) grid.put(place.x - log.title.length - 1, place.y, log.title, 'dim');
   for (const [row, { node, cells }] of rows.entries()) {
-    const [card, at] = [cards.find((each) => each.node === node), arrangement.cards.get(node)];
+    const card = cards.find((each) => each.node === node);
+    const at = arrangement.cards.get(node);
     if (card === undefined || at === undefined) continue;
     const y = place.isBeside ? at.wire.y : place.y + 1 + row;
     if (!place.isBeside) grid.put(1, y, card.name, card.presence === 'dead' ? 'bad' : 'bold');

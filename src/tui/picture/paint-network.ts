@@ -22,7 +22,8 @@ export type NetworkScene = {
 };
 
 // The directions in which a line leaves a cell of the network, as bits.
-const [up, down] = [1, 2];
+const up = 1;
+const down = 2;
 const towards = { left: 4, right: 8 };
 const junctions = ' │││─╯╮┤─╰╭├─┴┬┼';
 
@@ -52,7 +53,8 @@ export function paintNetwork(grid: Grid, scene: NetworkScene): void {
   const { arrangement, network, routes, selectedKey } = scene;
   const { networkX, wires, height } = arrangement;
   const isLit = ({ messages }: Route): boolean => selectedKey === null || messages[0]?.key === selectedKey;
-  const [idle, lit] = [new Trunk(height), new Trunk(height)];
+  const idle = new Trunk(height);
+  const lit = new Trunk(height);
   const idleLook = network.isLossy ? 'warn' : 'faint';
   const branches = [...wires.map((wire) => ({ wire, y: wire.y })), ...routes];
   const ys = branches.map(({ y }) => y).sort((one, other) => one - other);
@@ -173,7 +175,8 @@ function paintLabel(grid: Grid, route: Route, scene: NetworkScene, isLit: boolea
   // What ends at a wall has its label on the sender's wire, so it points away from the card.
   const head = wall !== null ? (isLeft ? '▸' : '◂') : state === 'lost' ? '✕' : isLeft ? '◀' : '▶';
   const spaces = text === '' ? 0 : length - 1 - widthOf(text);
-  const [inner, outer] = [spaces > 0 ? ' ' : '', spaces > 1 ? ' ' : ''];
+  const inner = spaces > 0 ? ' ' : '';
+  const outer = spaces > 1 ? ' ' : '';
   const body = isLeft === (wall === null) ? head + inner + text + outer : outer + text + inner + head;
   const slack = Math.max(0, length - widthOf(body));
   const offset = Math.round(slack * labelProgress(route));
@@ -186,7 +189,8 @@ function paintLabel(grid: Grid, route: Route, scene: NetworkScene, isLit: boolea
   const isSelected = messages[0]?.key === selectedKey;
   grid.put(x, y, body, isSelected ? 'accentChip' : isLit ? look : 'dim');
   if (below === '') return;
-  const [least, most] = [Math.min(mouth, wire.portX) + 1, Math.max(mouth, wire.portX) - widthOf(below)];
+  const least = Math.min(mouth, wire.portX) + 1;
+  const most = Math.max(mouth, wire.portX) - widthOf(below);
   grid.put(Math.max(least, Math.min(x + (isLeft ? 2 : 1), most)), y + 1, below, isLit ? look : 'dim');
 }
 

@@ -60,8 +60,10 @@ export function acceptorCard(promised: string, vote: Vote | null, votedBallots: 
   // A vote's ballot yields to its value only if the promise says the same, and no other vote competes with it.
   const isKept = [promised, ...votedBallots].some((ballot) => ballot !== vote?.ballot);
   const cast = vote === null ? [] : [...vote.value, span(' in'), { ...span(` ${vote.ballot}`), isKept }];
-  const [promisedRow, voted] = [textRow('promised', promise), textRow('voted', ...cast)];
-  const [promisedWord, votedWord] = [span('promised ', 'dim'), span(' voted ', 'dim')];
+  const promisedRow = textRow('promised', promise);
+  const voted = textRow('voted', ...cast);
+  const promisedWord = span('promised ', 'dim');
+  const votedWord = span(' voted ', 'dim');
   const shortest = vote?.ballot === promised ? [votedWord, ...vote.value] : [span(' '), ...cast];
   const value = vote?.value.at(-1);
   return {

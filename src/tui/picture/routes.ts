@@ -41,7 +41,8 @@ export function routesOf(
   const convoysByWire = new Map<Wire, Convoy[]>();
   const sending = new Set<Wire>();
   for (const message of network.messages) {
-    const [from, to] = [arrangement.cards.get(message.from)?.wire, arrangement.cards.get(message.to)?.wire];
+    const from = arrangement.cards.get(message.from)?.wire;
+    const to = arrangement.cards.get(message.to)?.wire;
     if (from === undefined || to === undefined) continue;
     const wall = message.stopsAtWall ? wallBetween(message, sides, arrangement) : null;
     const convoys = getOrAdd(convoysByWire, wall === null ? to : from, () => []);
@@ -74,7 +75,8 @@ function wallBetween(
   sides: ReadonlyMap<NodeId, number | null>,
   { walls }: Arrangement,
 ): Wall | null {
-  const [own = null, other = null] = [sides.get(from), sides.get(to)];
+  const own = sides.get(from) ?? null;
+  const other = sides.get(to) ?? null;
   if (own === null || other === null || own === other) return null;
   return walls.find((wall) => (own < other ? wall.above : wall.below) === own) ?? null;
 }

@@ -113,7 +113,8 @@ const charactersOf = (text: string): readonly string[] =>
 function withBeginning(characters: readonly string[], kept: ReadonlySet<number>, room: number): string | null {
   const places = [...kept].sort((one, other) => one - other);
   for (let length = Math.min(room, characters.length - 1); length >= 0; length--) {
-    let [cut, next] = [characters.slice(0, length).join(''), length];
+    let cut = characters.slice(0, length).join('');
+    let next = length;
     for (const place of places) {
       if (place < next) continue;
       cut += `${place > next ? '…' : ''}${characters[place]}`;
@@ -149,7 +150,8 @@ function differingPlaces(
   const differing = characters.findIndex((character, index) => character !== twin[index] && !kept.has(index));
   const place = differing >= 0 ? differing : characters.findLastIndex((_, index) => !kept.has(index));
   if (place < 0) return [];
-  let [from, to] = [place, place];
+  let from = place;
+  let to = place;
   while (keepsWords && from > 0 && characters[from - 1] !== ' ') from--;
   while (keepsWords && to < characters.length - 1 && characters[to + 1] !== ' ') to++;
   return Array.from({ length: to - from + 1 }, (_, offset) => from + offset);

@@ -69,7 +69,8 @@ export function withViolation(picture: Picture, facts: RunFacts): Picture {
   const markedCard = (card: Card): Card => {
     const marked = (each: Span): Span => (isWrong(card.node, each) ? { ...each, isWrong: true } : each);
     const markedRow = (row: CardRow): CardRow => (row.type === 'text' ? { ...row, spans: row.spans.map(marked) } : row);
-    const [rows, summary] = [card.rows.map(markedRow), markedRow(card.summary)];
+    const rows = card.rows.map(markedRow);
+    const summary = markedRow(card.summary);
     const lines = card.lines?.map((spans) => spans.map(marked));
     // A small card shows what is wrong, but while the run goes on, it must not hide what happens next.
     const wrong = isAtViolation ? [summary, ...rows].find(hasWrongSpan) : undefined;

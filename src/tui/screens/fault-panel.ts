@@ -332,7 +332,8 @@ function heldMessagesHeading(columns: number, { viewedEvent }: RunFacts): string
 
 /** The line of a held message, such as "a3 → p0 promise 1.p0 since 0:34.318, for 2 s". */
 function heldMessageLine(copy: HeldMessageCopy, { facts, width, glyphs }: PaneOptions): string {
-  const [from, to] = [nodeLabelIn(facts, copy.key.from), nodeLabelIn(facts, copy.node)];
+  const from = nodeLabelIn(facts, copy.key.from);
+  const to = nodeLabelIn(facts, copy.node);
   const message = `${alignLeft(from, 4)}${glyphs.arrow} ${alignLeft(to, 5)}${heldMessageText(copy, facts)}`;
   const age = formatGrowingWait(Math.max(0, runningMsBetween(facts, copy.heldSinceMs, facts.elapsedMs)));
   const since =

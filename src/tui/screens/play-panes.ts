@@ -76,7 +76,8 @@ export function playPictureItemAt(
   const { picture, network, arrangement, top } = placedScene(at, rows, null);
   if (arrangement === null) return null;
   const { messages, friends } = at.playState;
-  const [x, y] = [column - 1, row - 1 - top];
+  const x = column - 1;
+  const y = row - 1 - top;
   const routes = routesOf(network, picture, arrangement, markedPlayMessage(at.playView, at.playState)?.key ?? null);
   const clicked = messageAt(routes, arrangement.networkX, x, y);
   const message = messages.findIndex(({ key }) => key === clicked?.key);

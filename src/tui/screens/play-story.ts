@@ -21,7 +21,8 @@ const linesOf = (text: string, paint: Paint, width: number): readonly string[] =
 
 export function storyRows(at: PlayMoment, size: StorySize): readonly string[] {
   const { historyScrollRows } = at.playView;
-  const [room, width] = [size.rows - 2, size.columns - 4];
+  const room = size.rows - 2;
+  const width = size.columns - 4;
   const all = wholeStory(at, width);
   const isNewest = historyScrollRows === 0;
   const below = isNewest ? 0 : Math.min(historyScrollRows - 1, Math.max(0, all.length - room));

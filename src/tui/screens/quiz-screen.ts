@@ -173,7 +173,8 @@ const gradeWords: { readonly [grade in Grade]: string } = {
 };
 
 function resultParagraphs({ answers }: Quiz, { questions, seed }: Practice): readonly Paragraph[] {
-  const [first, again] = [answers.slice(0, questions.length), answers.slice(questions.length)];
+  const first = answers.slice(0, questions.length);
+  const again = answers.slice(questions.length);
   const rules = ruleNames.flatMap((name) => {
     const own = first.filter(({ rule }) => rule === name);
     const look: LookName = own.length === 0 ? 'dim' : countRight(own) === own.length ? 'good' : 'warn';

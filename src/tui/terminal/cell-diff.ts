@@ -31,7 +31,8 @@ export class PaintedCells {
       this.#rows[y]?.line === line ? this.#rows[y] : { line, cells: cellsOf(line) },
     );
     for (let y = 0; y < Math.max(rows.length, this.#rows.length); y++) {
-      const [before, after] = [this.#rows[y]?.cells ?? noCells, rows[y]?.cells ?? noCells];
+      const before = this.#rows[y]?.cells ?? noCells;
+      const after = rows[y]?.cells ?? noCells;
       if (before !== after) changeRow(pen, y, before, after, columns);
     }
     this.#rows = rows;

@@ -181,7 +181,10 @@ export function createKeyReader(holdMs: () => number = () => 0): KeyReader {
   };
   return {
     read(chunk) {
-      if (pasted !== null && chunk === ctrlC) [pasted, rest] = [null, ''];
+      if (pasted !== null && chunk === ctrlC) {
+        pasted = null;
+        rest = '';
+      }
       if (lone === null) return parse(chunk);
       lone = { ...lone, following: lone.following + chunk };
       return lone.stage !== 'old' && lateBeginningPattern.test(lone.following) ? [] : endLoneEscape(lone);
@@ -190,7 +193,8 @@ export function createKeyReader(holdMs: () => number = () => 0): KeyReader {
       if (lone !== null) return flushLoneEscape(lone);
       const text = pasted === null ? '' : pasted + rest.replace(/\u001b.*$/, '');
       if (pasted === null && rest === '\u001b') lone = { stage: 'held', following: '' };
-      [pasted, rest] = [null, ''];
+      pasted = null;
+      rest = '';
       dropsNext = false;
       if (lone !== null && holdMs() === 0) return flushLoneEscape(lone);
       return text === '' ? [] : [{ type: 'paste', text }];

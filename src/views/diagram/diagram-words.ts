@@ -49,7 +49,8 @@ export const voterNames = (voters: ChosenValue['voters'], { label }: DiagramName
 
 function chosenSlotsText({ decree, count, proposal, voters }: ChosenValue, diagramNames: DiagramNames): string {
   const { ballotText, textOf, valueText } = diagramNames;
-  const [who, where] = [voterNames(voters, diagramNames), ballotText(proposal.ballot)];
+  const who = voterNames(voters, diagramNames);
+  const where = ballotText(proposal.ballot);
   if (count > 1) return `${slotWords(decree, count)} are CHOSEN: ${who} accepted them in ballot ${where}`;
   return `${slotWords(decree, 1)} is CHOSEN: ${who} accepted "${valueText(proposal.value, textOf)}" in ballot ${where}`;
 }

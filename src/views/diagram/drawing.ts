@@ -202,7 +202,8 @@ function arrowEndOf({ state, endedAtMs }: MessageView): ArrowEnd {
 }
 
 function drawArrowLine(cells: string[], from: number, places: readonly number[], step: number): void {
-  const [start, end] = [minOf(places, from), maxOf(places, from)];
+  const start = minOf(places, from);
+  const end = maxOf(places, from);
   for (let at = start + 1; at < end; at++)
     cells[at] = at % step === 0 ? diagramCharacters.crossing : diagramCharacters.line;
 }

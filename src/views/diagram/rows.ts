@@ -91,11 +91,9 @@ export class DiagramRows {
       firstCompleteEvent(messages.messages, messages),
       firstCompleteEvent(turningPoints.turningPoints, turningPoints),
     );
-    const [lines, sent, changes] = [
-      new ListReader(log.lines, this.#seen.line),
-      new ListReader(messages.messages, this.#seen.message),
-      new ListReader(turningPoints.turningPoints, this.#seen.turn),
-    ];
+    const lines = new ListReader(log.lines, this.#seen.line);
+    const sent = new ListReader(messages.messages, this.#seen.message);
+    const changes = new ListReader(turningPoints.turningPoints, this.#seen.turn);
     const newest = Math.max(lines.newestEvent, sent.newestEvent, changes.newestEvent);
     const passed = newest - this.#event - eventsMax;
     if (passed > 0) {
@@ -107,7 +105,9 @@ export class DiagramRows {
     for (;;) {
       const event = Math.min(lines.nextEvent, sent.nextEvent, changes.nextEvent);
       if (event === Number.POSITIVE_INFINITY) break;
-      const [told, left, turned] = [lines.takeEvent(event), sent.takeEvent(event), changes.takeEvent(event)];
+      const told = lines.takeEvent(event);
+      const left = sent.takeEvent(event);
+      const turned = changes.takeEvent(event);
       const last = turned.at(-1);
       if (last !== undefined) this.#presence = last.presence;
       if (event >= since) this.#add(event, told, left, turned);

@@ -70,7 +70,8 @@ const needlessRefusal = (reason: string): Choice =>
 
 function prepareText(situation: SituationOf<'promise'>, names: Names): QuestionText {
   const { promised, ballot, slot, votes, move, reported } = situation;
-  const [asked, held] = [names.ballot(ballot), names.ballot(promised ?? ballot)];
+  const asked = names.ballot(ballot);
+  const held = names.ballot(promised ?? ballot);
   const reason = noObstacle(ballot, promised, names);
   const report = (some: readonly Pvalue[]): Phrase => {
     if (some[0] === undefined) return ['no vote'];
@@ -129,7 +130,8 @@ function votesBySlot(votes: readonly Pvalue[], names: Names): readonly Phrase[] 
 }
 
 function acceptText({ promised, slot, earlier, proposal, move }: SituationOf<'vote'>, names: Names): QuestionText {
-  const [asked, held] = [names.ballot(proposal.ballot), names.ballot(promised ?? proposal.ballot)];
+  const asked = names.ballot(proposal.ballot);
+  const held = names.ballot(promised ?? proposal.ballot);
   const value = names.value(proposal.value);
   const vote = phrase`vote for ${value}`;
   const reason = noObstacle(proposal.ballot, promised, names);
@@ -261,11 +263,13 @@ function withoutPhase2({ slot, own }: SituationOf<'propose' | 'fill'>, names: Na
 }
 
 function voteText({ slot, quorum, earlier, newest, move }: SituationOf<'learn'>, names: Names): QuestionText {
-  const [value, ballot] = [names.value(newest.vote.value), names.ballot(newest.vote.ballot)];
+  const value = names.value(newest.vote.value);
+  const ballot = names.ballot(newest.vote.ballot);
   const forValue = [...earlier, newest].filter(({ vote }) => vote.value === newest.vote.value);
   const count = forValue.filter(({ vote }) => isSameBallot(vote.ballot, newest.vote.ballot)).length;
   const tally = `${formatQuantity(count, 'vote')} in ${ballot}, and a quorum is ${quorum}`;
-  const [yes, no] = [phrase`yes, decide ${value}`, ['not yet, wait for more votes']];
+  const yes = phrase`yes, decide ${value}`;
+  const no = ['not yet, wait for more votes'];
   const isSpread = new Set(forValue.map(({ from }) => from)).size >= quorum;
   const tooFew = sentences(
     phrase`${forValue.length > count ? 'Votes of different ballots do not add up: you' : 'You'} have ${tally}.`,
@@ -306,7 +310,8 @@ function voteText({ slot, quorum, earlier, newest, move }: SituationOf<'learn'>,
 function decisionText(situation: SituationOf<'execute'>, names: Names): QuestionText {
   const { slot, value, executedBelow, laterSlot, move } = situation;
   const command = names.value(value);
-  const [now, later] = [['execute it now'], ['wait']];
+  const now = ['execute it now'];
+  const later = ['wait'];
   const gap = sentences(
     phrase`Slot ${executedBelow} comes before slot ${slot}, and you do not know its decision.`,
     phrase`If you executed ${command} first, your state could differ from that of the other replicas.`,

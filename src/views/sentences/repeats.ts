@@ -58,7 +58,8 @@ export class RepeatGroups {
       this.#remember(copy, known.group, atMs);
       return known.group;
     }
-    const [period, ofAll] = [unlessOver(this.#periods.get(kind), atMs), unlessOver(this.#periodOfAll, atMs)];
+    const period = unlessOver(this.#periods.get(kind), atMs);
+    const ofAll = unlessOver(this.#periodOfAll, atMs);
     const isBusy = ofAll !== undefined && ofAll.groupCount >= busyGroupsMin;
     if (period !== undefined && (isBusy || period.groupCount === groupsPerPeriodMax)) return period.newestGroup;
     const group = this.#nextGroup++;

@@ -117,7 +117,8 @@ export function spanOf(message: Message): Span | null {
 }
 
 function spanOfRequests(session: number, requests: readonly { readonly sequence: number }[]): Span {
-  let [first, end] = [Number.POSITIVE_INFINITY, 0];
+  let first = Number.POSITIVE_INFINITY;
+  let end = 0;
   for (const { sequence } of requests) {
     first = Math.min(first, sequence);
     end = Math.max(end, sequence + 1);

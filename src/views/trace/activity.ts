@@ -66,7 +66,8 @@ export class Activity {
     const counts = new Map<NodeId, MessageCounts>();
     for (const [node, { receivedMessages, sentMessages, lostMessages }] of nodes)
       counts.set(node, { receivedMessages, sentMessages, lostMessages });
-    [this.older, this.newer] = [this.newer, { atMs: record.atMs, counts }];
+    this.older = this.newer;
+    this.newer = { atMs: record.atMs, counts };
   }
 
   #foldValueWidths(record: TraceRecord, nodes: Cluster['nodes']): void {

@@ -100,7 +100,8 @@ export class NodeProgress {
         break;
       case 'accepted':
         for (const [index, each] of ('values' in event ? event.values : event.digests).entries()) {
-          const [slot, value] = [event.first + index, typeof each === 'string' ? each : null];
+          const slot = event.first + index;
+          const value = typeof each === 'string' ? each : null;
           if (this.entryAt(slot)?.isDecided !== true)
             this.#put({ slot, value, isDecided: false, ballot: event.ballot });
         }

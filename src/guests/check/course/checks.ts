@@ -172,8 +172,10 @@ function differingLineFinding(one: ValueFile, other: ValueFile, index: number): 
 function describeDifference(one: ValueFile, other: ValueFile, index: number): string {
   if (isTornLine(other, one, index)) return `line ${index + 1} of ${other.name} is cut short`;
   if (isTornLine(one, other, index)) return `line ${index + 1} of ${one.name} is cut short`;
-  const [mine, theirs] = [tallyValues([one]), tallyValues([other])];
-  const [lacking, surplus] = [missingLines(mine, theirs), missingLines(theirs, mine)];
+  const mine = tallyValues([one]);
+  const theirs = tallyValues([other]);
+  const lacking = missingLines(mine, theirs);
+  const surplus = missingLines(theirs, mine);
   if (lacking.count === 0 && surplus.count === 0) return describeOrderDifference(one, other, index);
   const lacks =
     `${other.name} lacks ${formatQuantity(lacking.count, 'line')} of ` + `${one.name}${firstMissingText(lacking, one)}`;

@@ -129,7 +129,8 @@ export class CourseRunChecker {
     if (expected.value === line.value || !this.#isFirstReport('order', learner)) return;
     const other = this.violations.label(expected.origin.node ?? learner);
     const label = this.violations.label(learner);
-    const [mine, theirs] = [quoteBytes(line.value), quoteBytes(expected.value)];
+    const mine = quoteBytes(line.value);
+    const theirs = quoteBytes(expected.value);
     const text = `${label} printed ${mine} as line ${index + 1}, but ${other} printed ${theirs} as line ${index + 1}`;
     this.violations.addViolation(
       'one-order',

@@ -262,7 +262,7 @@ export async function runWithRetries({
   waitForIdle,
 }: RetryOptions): Promise<Attempt | null> {
   let last: Attempt | null = null;
-  for (let [count, repeats] = [0, 0]; ; ) {
+  for (let count = 0, repeats = 0; ; ) {
     const next = await runAttempt(count);
     if (next === null) return last;
     last = next.attempt;

@@ -75,7 +75,8 @@ export function evaluate(text: string, numbers: Numbers): number | null {
     }
     const value = binary(0);
     if (!take('?')) return value;
-    const [yes, no] = [closed(assignment(), ':'), assignment()];
+    const yes = closed(assignment(), ':');
+    const no = assignment();
     return apply(() => (value === 0 ? no : yes), value, 0);
   };
   const list = (): number => {

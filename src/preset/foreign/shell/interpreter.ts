@@ -185,7 +185,8 @@ class Interpreter {
     },
     hasWordKeys: (name) => this.#withWordKeys.has(name),
     outputOf: (body) => {
-      const [output, lineNumber]: [Written[], number] = [[], this.lineNumber];
+      const output: Written[] = [];
+      const lineNumber: number = this.lineNumber;
       this.#outputStatus = this.#inSubshell({ output, isWholeJob: false, isPiped: true }, () => this.run(body));
       this.#setStatus(this.#outputStatus);
       this.lineNumber = lineNumber;
@@ -347,7 +348,8 @@ class Interpreter {
       throw new ScriptRefusal(`a script may be nested at most ${shellNestingMax} deep`);
     const shell = this.#shell;
     const { input, output, errors } = shell;
-    [this.#unsetName, this.#outputStatus] = [null, sure(true)];
+    this.#outputStatus = sure(true);
+    this.#unsetName = null;
     if (this.#isTracing) this.#mayFail();
     // What these programs do with the files of a pattern is followed, or does not matter.
     const isShown = nameOf(command) === 'cat' && output === this.#terminal && command.redirections.length === 0;

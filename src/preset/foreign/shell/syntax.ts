@@ -174,7 +174,8 @@ class Parser {
 
   #if(): CommandBody {
     const opened = this.#lineNumber;
-    const [condition, body] = [this.#blockUntil('then'), this.#body()];
+    const condition = this.#blockUntil('then');
+    const body = this.#body();
     const lineNumber = this.#lineNumber;
     if (this.#keyword('elif')) {
       const commands = [{ ...this.#nested(() => this.#if()), lineNumber, redirections: [] }];
@@ -218,7 +219,8 @@ class Parser {
 
   #test(): CommandBody {
     const words: Word[] = [];
-    const [start, lineNumber] = [this.#offset, this.#lineNumber];
+    const start = this.#offset;
+    const lineNumber = this.#lineNumber;
     for (this.#skipLines(); !this.#keyword('\\]\\]'); this.#skipLines()) {
       const operator = this.#token(/&&|\|\|?|[<>()]/y);
       words.push(operator === null ? (this.#word() ?? this.#refuse('"]]"')) : [textPiece(operator, false)]);
@@ -230,7 +232,8 @@ class Parser {
   }
 
   #simple(redirections: Redirection[]): CommandBody {
-    const [assignments, words]: [Assignment[], Word[]] = [[], []];
+    const assignments: Assignment[] = [];
+    const words: Word[] = [];
     for (;;) {
       if (this.#redirection(redirections)) continue;
       const mayAssign = words[0] === undefined || declarations.includes(literalOf(words[0]) ?? '');
@@ -279,7 +282,8 @@ class Parser {
 
   #readHereDocuments(): void {
     for (const { redirection, lineNumber } of this.#hereDocuments.splice(0)) {
-      let [text, end] = ['', ''];
+      let text = '';
+      let end = '';
       const delimiter = literalOf(redirection.target);
       while (this.#offset < this.#text.length && end === '') {
         const line = (this.#take(/[^\n]*\n?/y) ?? '').replace(redirection.operator.endsWith('-') ? /^\t+/ : /^/, '');
@@ -384,7 +388,8 @@ class Parser {
 
   /** Reads what stands between `((` and `))`. */
   #sum(): Word {
-    const [pieces, opened]: [WordPiece[], number] = [[], this.#lineNumber];
+    const pieces: WordPiece[] = [];
+    const opened: number = this.#lineNumber;
     for (let open = 0; ; ) {
       for (const piece of this.#nested(() => this.#pieces(/[()]/, true))) pieces.push(piece);
       if (open === 0 && this.#take(/\)\)/y) !== null) return pieces;

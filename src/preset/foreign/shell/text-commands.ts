@@ -35,7 +35,8 @@ function echo(words: readonly string[]): string {
 
 function printf(words: readonly string[]): string {
   const [format = '', ...values] = words[0] === '--' ? words.slice(1) : words;
-  let [text, next] = ['', 0];
+  let text = '';
+  let next = 0;
   const fill = (_: string, flag: string, width: string, kind: string): string => {
     if (kind === '%') return '%';
     const value = values[next++] ?? '';
@@ -117,7 +118,8 @@ function statusOf(words: readonly string[], context: TestContext): Status {
   }
   const compare = comparisons.get(second);
   if (compare === undefined) return guessed(true);
-  const [left, right] = [context.numberOf(first), context.numberOf(third)];
+  const left = context.numberOf(first);
+  const right = context.numberOf(third);
   if (left === null || right === null) context.onOutside();
   return sure(left !== null && right !== null && compare(left, right));
 }

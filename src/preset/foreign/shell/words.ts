@@ -58,7 +58,8 @@ export function expandWords(words: readonly Word[], scope: Scope, onPattern = sc
   const end = (): void => {
     if (field !== null) checkCount(fields.push(field));
     if (isPattern && field !== null && field !== '[') onPattern(field);
-    [field, isPattern] = [null, false];
+    field = null;
+    isPattern = false;
   };
   const separators = scope.items('IFS')?.get('0') ?? ' \t\n';
   const addPiece = (piece: WordPiece, isOperand: boolean): void => {

@@ -16,7 +16,8 @@ export const broadcastChecks: ProtocolChecks = {
   properties: broadcastPropertySentences,
   createChecker(violations, run) {
     const { preset } = run;
-    const [log, multicast] = [logSettingsOf(preset.configuration), multicastSettingsOf(preset.configuration)];
+    const log = logSettingsOf(preset.configuration);
+    const multicast = multicastSettingsOf(preset.configuration);
     return allowingForWalks(createBroadcastChecker(violations, preset, log, multicast), run, true);
   },
   createWork: ({ preset }) => new BroadcastWork(preset.configuration, preset.clients),

@@ -138,7 +138,8 @@ function createFinalPhase(
 function cutLinkPermanently(broadcastFaultContext: BroadcastFaultContext, random: Random): void {
   const { clients, proposers } = broadcastFaultContext.preset.configuration;
   if (proposers.length < 2) return;
-  const [client, proposer] = [pick(random, clients), pick(random, proposers)];
+  const client = pick(random, clients);
+  const proposer = pick(random, proposers);
   const [from, to] = random.between(0, 1) === 0 ? [client, proposer] : [proposer, client];
   setRules(broadcastFaultContext, [...broadcastFaultContext.rules, { ...noFault, from, to, lossRatio: 1 }]);
 }

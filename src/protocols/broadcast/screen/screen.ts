@@ -146,7 +146,8 @@ function clientRows({ node, client }: NodeView, facts: RunFacts): readonly PageR
 
 function learnerRows(node: NodeView, replica: ReplicaView, facts: RunFacts): readonly PageRow[] {
   const order = learnedViewOf(facts);
-  const [learned, submitted] = [order.linesLearnedBy(node.node), order.submittedCount];
+  const learned = order.linesLearnedBy(node.node);
+  const submitted = order.submittedCount;
   const lag = Math.max(0, submitted - learned);
   return [
     pageRow('learned', `${formatCount(learned, 'value')} since this learner started`),
@@ -226,9 +227,11 @@ function inputHint(_text: string, state: State, facts: RunFacts): string {
 function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
   const { label: nodeLabel, roles } = node;
   const partitionSides = partitionAround(node, nodes);
-  const [proposer, acceptor] = [peerLabelOf(node, nodes, 'proposer'), peerLabelOf(node, nodes, 'acceptor')];
+  const proposer = peerLabelOf(node, nodes, 'proposer');
+  const acceptor = peerLabelOf(node, nodes, 'acceptor');
   if (roles.includes('acceptor')) {
-    const [linkText, at] = [`${proposer} -> ${nodeLabel}`, `${nodeLabel} before-persist accept`];
+    const linkText = `${proposer} -> ${nodeLabel}`;
+    const at = `${nodeLabel} before-persist accept`;
     return {
       nodeLabel,
       linkText,
@@ -240,7 +243,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   }
   const tornWriteArguments = `${acceptor} torn accept`;
   if (roles.includes('proposer')) {
-    const [linkText, at] = [`${nodeLabel} -> ${acceptor}`, `${nodeLabel} before-send accept`];
+    const linkText = `${nodeLabel} -> ${acceptor}`;
+    const at = `${nodeLabel} before-send accept`;
     return {
       nodeLabel,
       linkText,

@@ -118,7 +118,8 @@ function submittedValuesSentence({ input, effects }: StepRecord): Sentence | nul
 function acknowledgementSentence(effect: Effect, { record, label, logTracker }: LogSentenceContext): Sentence | null {
   if (effect.type !== 'send' || effect.message.type !== 'submit-ack' || effect.group !== 'clients') return null;
   const { session } = effect.message;
-  const [client, values] = [logTracker.clientOf(session), decidedValuesOf(session, record)];
+  const client = logTracker.clientOf(session);
+  const values = decidedValuesOf(session, record);
   if (values.length === 0) return null;
   return ownWork(
     phrase`acknowledges ${valuesPhrase(values, 'decided')} to ${client === null ? 'a client' : label(client)}`,

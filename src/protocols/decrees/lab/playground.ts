@@ -195,7 +195,8 @@ class PlaygroundSession implements Playground {
     const world = this.#world;
     const before = [...(world.scenario.cluster?.world.inFlight ?? [])];
     const heldBefore = [...(world.scenario.cluster?.world.heldMessages ?? [])];
-    const [recordsBefore, eventsBefore] = [world.records, world.records.length];
+    const recordsBefore = world.records;
+    const eventsBefore = world.records.length;
     world.explanations = [];
     world.deliveryFaultRecords = [];
     world.moods.clear();
@@ -341,7 +342,8 @@ function createPlaygroundWorld({ createMachine }: PlaygroundOptions): Playground
     world.lenientJudge.fold(withoutInjectedCause(record));
   };
   const scenario = createScenarioState(createMachine, onRecord);
-  const [judge, lenientJudge] = [createJudge(), createJudge()];
+  const judge = createJudge();
+  const lenientJudge = createJudge();
   const world: PlaygroundWorld = {
     scenario,
     votingStatus: new VotingStatus(),
@@ -394,7 +396,8 @@ function explainMessageCommand(
     taken.filter(({ key, to }) =>
       fates.some((told) => told.fate === fate && told.node === to && isSameMessageKey(told.message, key)),
     );
-  const [lost, held] = [metBy('lost'), metBy('held')];
+  const lost = metBy('lost');
+  const held = metBy('held');
   if (lost.length + held.length > 0) {
     return [...explainManualMoves(lost, 'lost', cluster), ...explainManualMoves(held, 'held', cluster)];
   }
@@ -492,7 +495,8 @@ function playMessagesOf(cluster: ScenarioCluster, keys: PlaygroundWorld['keys'])
   });
   const waiting = heldMessages.map((datagram, place) => {
     const messages = messageSelector(datagram, heldMessages.slice(0, place), cluster);
-    const [deliver, drop] = [formatMove({ type: 'release', messages }), formatMove({ type: 'discard', messages })];
+    const deliver = formatMove({ type: 'release', messages });
+    const drop = formatMove({ type: 'discard', messages });
     return {
       ...describeDatagram(datagram, cluster, keys),
       isHeld: true,

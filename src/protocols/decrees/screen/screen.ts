@@ -164,7 +164,8 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample {
   const { label: nodeLabel, roles } = node;
   const partitionSides = partitionAround(node, nodes);
-  const [proposer, acceptor] = [peerLabelOf(node, nodes, 'proposer'), peerLabelOf(node, nodes, 'acceptor')];
+  const proposer = peerLabelOf(node, nodes, 'proposer');
+  const acceptor = peerLabelOf(node, nodes, 'acceptor');
   if (roles.includes('acceptor')) {
     const replyText = `promise ${nodeLabel} -> ${proposer}`;
     const at = `${nodeLabel} before-persist accept`;
@@ -191,7 +192,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   }
   if (roles.includes('learner')) {
     const linkText = `${acceptor} -> ${nodeLabel}`;
-    const [at, tornWriteArguments] = [`${nodeLabel} before-persist accepted`, `${nodeLabel} torn accepted`];
+    const at = `${nodeLabel} before-persist accepted`;
+    const tornWriteArguments = `${nodeLabel} torn accepted`;
     return {
       nodeLabel,
       linkText,
@@ -202,7 +204,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
     };
   }
   const linkText = `${nodeLabel} -> ${proposer}`;
-  const [at, tornWriteArguments] = [`${nodeLabel} before-send request`, `${proposer} torn request`];
+  const at = `${nodeLabel} before-send request`;
+  const tornWriteArguments = `${proposer} torn request`;
   return {
     nodeLabel,
     linkText,

@@ -180,7 +180,8 @@ export class LogAnswerTracker {
    * record of sending that answer has not arrived yet.
    */
   #isLate(node: NodeId): boolean {
-    const [answer, heard] = [this.#answers.get(node), this.#lastRecords.get(node)];
+    const answer = this.#answers.get(node);
+    const heard = this.#lastRecords.get(node);
     if (answer === undefined || heard === undefined || heard.incarnation !== answer.incarnation) return false;
     return heard.sequence < answer.step;
   }

@@ -92,7 +92,8 @@ function* smallerClusters(script: ShrinkScript): Iterable<ShrinkScript> {
  */
 function withoutNodesOf(script: ShrinkScript, layout: ClusterLayout, gone: readonly NodeId[]): ShrinkScript {
   const log = logSettingsOf(layout);
-  const [members, joiners] = [withoutNodes(log.members, gone), withoutNodes(log.joiners, gone)];
+  const members = withoutNodes(log.members, gone);
+  const joiners = withoutNodes(log.joiners, gone);
   const clients = withoutNodes(layout.clients, gone);
   const quorums = members.length === log.members.length ? log.quorums : majorityQuorums(members.length);
   const newIds = new Map([...members, ...joiners, ...clients].map((old, index) => [old, nodeId(index)]));

@@ -326,7 +326,8 @@ function faultExample(node: NodeView, nodes: readonly NodeView[]): FaultExample 
   const partitionSides = minorityPartition(node, replicas);
   if (!node.roles.includes('replica')) {
     const linkText = `${nodeLabel} -> ${peer}`;
-    const [at, tornWriteArguments] = [`${nodeLabel} before-send client-request`, `${peer} torn accept`];
+    const at = `${nodeLabel} before-send client-request`;
+    const tornWriteArguments = `${peer} torn accept`;
     return {
       nodeLabel,
       linkText,

@@ -205,7 +205,8 @@ class ReplicaReader {
   }
 
   #readVote(from: NodeId, ballot: Ballot, slot: Slot, { node, input, effects }: StepRecord): readonly Situation[] {
-    const [tally, configuration] = [this.#tallies.get(slot), this.#configurationAt(slot)];
+    const tally = this.#tallies.get(slot);
+    const configuration = this.#configurationAt(slot);
     if (tally === undefined || configuration === undefined || !isSameBallot(tally.proposal.ballot, ballot)) return [];
     const disk = 'disk' in input ? input.disk : undefined;
     const isMember = configuration.members.some((each) => each.node === from && (from === node || each.disk === disk));

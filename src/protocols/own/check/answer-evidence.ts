@@ -8,7 +8,8 @@ export function addWrongAnswer(violations: Violations, finding: ProtocolFinding 
   const { operations, earlierCount } = finding;
   const [first, second, ...more] = operations
     .flatMap(({ client, request, asked, answer }, index) => {
-      const [who, what] = [violations.label(client), shortenedText(request)];
+      const who = violations.label(client);
+      const what = shortenedText(request);
       const after = index === 0 && earlierCount > 0 ? `, after ${formatQuantity(earlierCount, 'earlier request')}` : '';
       if (answer === null) return [evidence(asked, `${who} asks ${what}${after}; it may take effect from here on`)];
       const remark = index === operations.length - 1 ? ', which no order explains' : '';

@@ -47,9 +47,15 @@ export class LinkHistory {
     const place = placeOf(key);
     const isCopy = place > this.#newestSent ? this.#arrivedBeforeSent.has(place) : !this.#unarrived.delete(place);
     if (place > this.#newestSent) this.#arrivedBeforeSent.add(place);
-    if (incarnation !== this.#receiverIncarnation) [this.#receiverIncarnation, this.#firstOwed] = [incarnation, place];
+    if (incarnation !== this.#receiverIncarnation) {
+      this.#receiverIncarnation = incarnation;
+      this.#firstOwed = place;
+    }
     const isOvertaken = place < this.#newest;
-    if (place > this.#newest) [this.#newest, this.newestAtMs] = [place, atMs];
+    if (place > this.#newest) {
+      this.#newest = place;
+      this.newestAtMs = atMs;
+    }
     return { isCopy: isCopy && place >= this.#firstRemembered, isOvertaken };
   }
 

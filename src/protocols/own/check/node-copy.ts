@@ -52,7 +52,8 @@ export class NodeCopy {
     const longer = ofNode.length > ofCopy.length ? ofNode : ofCopy;
     const index = longer.findIndex((_, at) => ofNode[at] !== ofCopy[at]);
     if (index < 0) return null;
-    const [node, copy] = [ofNode[index], ofCopy[index]];
+    const node = ofNode[index];
+    const copy = ofCopy[index];
     return { type: 'not-deterministic', step: placeOf(record), node: excerpt(node, copy), copy: excerpt(copy, node) };
   }
 }
@@ -88,7 +89,8 @@ function excerpt(text: string | undefined, other = ''): string | null {
   if (text === undefined || text.length <= excerptLengthMax) return text ?? null;
   let same = 0;
   while (same < text.length && text[same] === other[same]) same++;
-  const [head, from] = [excerptLengthMax / 5, same - excerptLengthMax / 4];
+  const head = excerptLengthMax / 5;
+  const from = same - excerptLengthMax / 4;
   if (from <= head) return `${text.slice(0, excerptLengthMax)}...`;
   const end = from + excerptLengthMax - head;
   return `${text.slice(0, head)}...${text.slice(from, end)}${end < text.length ? '...' : ''}`;

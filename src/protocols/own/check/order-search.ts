@@ -93,7 +93,8 @@ export class OrderSearch {
 
   /** Returns whether some order explains all answers, and ends in a state that `isWanted` accepts. */
   *findOrder(isWanted: (state: string) => boolean = () => true): Stepwise<boolean> {
-    const [path, model] = [this.#path, this.model];
+    const path = this.#path;
+    const model = this.model;
     const untried = new Map<Point, Move[]>();
     const workByAnswer = new Map<number, number>();
     const deadEnds = new DeadEnds();
@@ -184,7 +185,8 @@ export class OrderSearch {
 /** The last move is tried first: known answers in the order in which the nodes sent them, and then the guesses. */
 function movesOf(open: readonly Request[]): Move[] {
   const rankOf = ({ sent }: Request): number => sent?.rank ?? Number.MAX_SAFE_INTEGER;
-  const [known, guesses]: [Move[], Move[]] = [[], []];
+  const known: Move[] = [];
+  const guesses: Move[] = [];
   for (const request of open.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const result = request.result ?? request.sent?.result;
     if (result !== undefined) known.push({ request, result });
@@ -207,15 +209,19 @@ class DeadEnds {
   #characters = 0;
 
   has(point: Point, state: string): boolean {
-    const [recent, older] = [this.#recent.get(state), this.#older.get(state)];
+    const recent = this.#recent.get(state);
+    const older = this.#older.get(state);
     if (recent === undefined && older === undefined) return false;
     const key = this.#keyOf(point);
     return recent?.has(key) === true || older?.has(key) === true;
   }
 
   add(point: Point, state: string): void {
-    if (this.#characters > deadEndCharactersMax)
-      [this.#older, this.#recent, this.#characters] = [this.#recent, new Map(), 0];
+    if (this.#characters > deadEndCharactersMax) {
+      this.#older = this.#recent;
+      this.#recent = new Map();
+      this.#characters = 0;
+    }
     const key = this.#keyOf(point);
     this.#characters += key.length + (this.#recent.has(state) ? 0 : state.length);
     getOrAdd(this.#recent, state, () => new Set()).add(key);

@@ -31,7 +31,8 @@ export function differenceWords(difference: Difference, layout: ClusterLayout): 
     return `${node} had ${excerpt(before, now)}; now it has ${excerpt(now, before)}`;
   }
   const { removed, added, kept, record } = difference;
-  const [before, now] = [listWords(removed, added, 'past', layout), listWords(added, removed, 'present', layout)];
+  const before = listWords(removed, added, 'past', layout);
+  const now = listWords(added, removed, 'present', layout);
   if (removed.length === 0 && kept.length === 0) return `${node} returned no effects; now it ${now}`;
   if (removed.length === 0) return `${node} ${listWords(kept, [], 'past', layout)}; now it also ${now}`;
   const nothing = kept.length > 0 ? 'does not' : hasEffect(record, 'state') ? 'only changes its state' : 'does nothing';

@@ -38,7 +38,8 @@ export function stepFactsOf(records: readonly TraceRecord[]): ReadonlyMap<TraceR
   const states = new Map<NodeId, ReadonlyMap<string, string>>();
   const facts = new Map<TraceRecord, StepFacts>();
   for (const step of records.filter((record) => record.kind === 'step')) {
-    const [{ node, input, effects }, timer] = [step, timerNames.fold(step)];
+    const timer = timerNames.fold(step);
+    const { node, input, effects } = step;
     const text = effects.find((effect) => effect.type === 'state')?.text;
     const before = states.get(node) ?? new Map<string, string>();
     const now = text === undefined ? before : (fieldsOf(text) ?? new Map([['the state', text]]));
@@ -103,7 +104,8 @@ function rowsOf(
     row.bodies.add(body);
   };
   for (const step of steps) {
-    const [{ node, input, effects }, timer] = [step, facts.get(step)?.timer ?? null];
+    const timer = facts.get(step)?.timer ?? null;
+    const { node, input, effects } = step;
     if (timer !== null) count(`timer "${timer}"`, node);
     if (input.type === 'message' && input.message.type === 'json') countMessage(input.message.body, input.from, node);
     for (const effect of effects) if (effect.type === 'print') count(effect.text, node);

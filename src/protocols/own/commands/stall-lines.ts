@@ -21,7 +21,8 @@ const stateLengthMax = 300;
 /** Returns no lines unless the run has stalled. The verdict on a missed goal has the nodes' states itself. */
 export function stallLines(run: ProtocolRun): readonly string[] {
   if (!isStalled(run)) return [];
-  const [stall, layout] = [stallOf(run), run.configuration];
+  const stall = stallOf(run);
+  const layout = run.configuration;
   const lines = [...requestLines(stall, layout), statusText(stall, layout), ...slotLines(stall, layout)];
   return [
     `the stall, at ${secondsOf(run.records.at(-1)?.atMs ?? 0)} s:`,

@@ -44,11 +44,13 @@ export function stepLines(toPrint: RunToPrint, isAskedFor: boolean): readonly st
   const { run, numbers } = toPrint;
   // Steps that are taken again are printed as the search printed them.
   const shrunk = toPrint.shrunk ?? (numbers === undefined ? null : { isByHand: true });
-  const [facts, sendings] = [stepFactsOf(run.records), sendingsOf(run.records)];
+  const facts = stepFactsOf(run.records);
+  const sendings = sendingsOf(run.records);
   const all = printedOf({ ...toPrint, shrunk }, sendings);
   // The steps of a shrunk run are what the failure needs, so none of them is left out.
   const byHand = shrunk?.isByHand === true ? all.findLastIndex(({ record }) => record.atMs <= run.lastFaultMs) + 1 : 0;
-  const [needed, rest] = [all.slice(0, byHand), all.slice(byHand)];
+  const needed = all.slice(0, byHand);
+  const rest = all.slice(byHand);
   const calmNote = byHand > 0 ? ['from here on, the network has no faults:'] : [];
   const folded = (end: readonly Printed[]): readonly string[] => {
     if (end.filter(({ record, lines }) => record.node !== null && lines.length > 0).length < foldedStepsMin)
@@ -92,7 +94,8 @@ function printedOf({ run, shrunk, numbers, remarks }: RunToPrint, sendings: read
   const lastChanges = new Set<TraceRecord>(isStalled(run) ? lastChangesOf(run.records).values() : []);
   const losses = isStalled(run) && shrunk?.isByHand === true ? lossesOf(run, sendings) : null;
   return run.records.map((record): Printed => {
-    const [texts, number] = [[...traffic.formatRecord(record)], numbers?.get(record)];
+    const texts = [...traffic.formatRecord(record)];
+    const number = numbers?.get(record);
     const lost = number === undefined ? undefined : losses?.get(record);
     if (lost !== undefined && texts.length > 0) texts.push(`${texts.pop()}  (${lost})`);
     if (lastChanges.has(record) && texts.length > 0) texts.push(`${texts.pop()}  <- its last change`);
@@ -107,7 +110,8 @@ function lossesOf(run: ProtocolRun, sendings: readonly Sending[]): ReadonlyMap<T
   const byStep = new Map<TraceRecord, Map<string, readonly NodeId[]>>();
   for (const { step, body, missed } of sendings) {
     if (missed.length === 0 || step.atMs > run.lastFaultMs) continue;
-    const [byType, type] = [getOrAdd(byStep, step, () => new Map()), hostedMessageParts(body).type || 'a message'];
+    const byType = getOrAdd(byStep, step, () => new Map());
+    const type = hostedMessageParts(body).type || 'a message';
     byType.set(type, [...(byType.get(type) ?? []), ...missed]);
   }
   const textOf = (byType: ReadonlyMap<string, readonly NodeId[]>): string =>
@@ -167,7 +171,8 @@ function aroundLastProgress(all: readonly Printed[], room: number): readonly [fr
 
 /** Returns where the steps begin that end before `end`, and have at most `room` lines. */
 function firstWithin(all: readonly Printed[], end: number, room: number): number {
-  let [first, left] = [end, room];
+  let first = end;
+  let left = room;
   while (lineCountAt(all, first - 1) <= left) left -= lineCountAt(all, --first);
   return first;
 }

@@ -49,7 +49,9 @@ export function createProtocolClient(
   waits: readonly ClientWait[] = [],
   retryMs = usualRetryMs,
 ): Machine {
-  const [lists, nodeCount, client] = [requestListsOf(protocol), protocol.nodes, self - protocol.nodes];
+  const lists = requestListsOf(protocol);
+  const nodeCount = protocol.nodes;
+  const client = self - protocol.nodes;
   const firstId = firstIdOf(lists, client);
   /** The open request comes first. */
   const waiting = (lists[client] ?? []).map((request, index) => ({ id: firstId + index, request }));

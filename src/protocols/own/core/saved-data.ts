@@ -46,7 +46,8 @@ export class SavedData {
 
   /** Takes the effect of a `save` that is sure to be carried out, and returns the effect that writes it. */
   write(whole: Effect): Effect {
-    const [before, json] = [this.#json, writtenText(whole)];
+    const before = this.#json;
+    const json = writtenText(whole);
     if (json === null) return whole;
     const isChange = before !== null && json.length >= changedLengthMin && this.#changeCount < changesMax;
     const text = isChange ? JSON.stringify(changeBetween(before, json)) : json;

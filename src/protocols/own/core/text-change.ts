@@ -12,7 +12,9 @@ const searchesMax = 100;
 
 export function changeBetween(before: string, after: string): TextChange {
   const pieces: TextChange[number][] = [];
-  let [described, at, searchFrom] = [0, 0, 0];
+  let described = 0;
+  let at = 0;
+  let searchFrom = 0;
   for (let searches = 0; searches < searchesMax && at + anchorLength <= after.length; searches++) {
     const long = placeOf(after.slice(at, at + longAnchorLength), before, searchFrom);
     const found = long < 0 ? placeOf(after.slice(at, at + anchorLength), before, searchFrom) : long;
@@ -21,13 +23,15 @@ export function changeBetween(before: string, after: string): TextChange {
       at += Math.max(anchorLength, (at - described) >> 1);
       continue;
     }
-    let [back, length] = [0, anchorLength];
+    let back = 0;
+    let length = anchorLength;
     while (at - back > described && after[at - back - 1] === before[found - back - 1]) back++;
     while (at + length < after.length && after.charCodeAt(at + length) === before.charCodeAt(found + length)) length++;
     if (at - back > described) pieces.push(after.slice(described, at - back));
     pieces.push([found - back, found + length]);
     at += length;
-    [described, searchFrom] = [at, found + length];
+    described = at;
+    searchFrom = found + length;
   }
   return described < after.length ? [...pieces, after.slice(described)] : pieces;
 }

@@ -86,6 +86,7 @@ function replayShrunk(setup: ProtocolSetup, { run, isByHand }: ShrunkRun): Proto
 }
 
 export function violatesAlike(protocol: UserProtocol, one: Verdict, other: Verdict): boolean {
-  const [[a], [b]] = [one.violations, other.violations];
+  const [a] = one.violations;
+  const [b] = other.violations;
   return a !== undefined && b !== undefined && isSameViolation(protocol, a, b);
 }

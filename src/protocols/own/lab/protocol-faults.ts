@@ -151,10 +151,8 @@ function drawFaultWithEnd(
   const drawn = pick(random, [crash, pause, cut, partition]);
   const fault = (drawn === crash ? mayCrash(node) : !noLoss) ? drawn : pause;
   const atMs = random.between(0, faultsEndMs / 2);
-  const [begin, end] = [
-    { atMs, action: fault[0] },
-    { atMs: atMs + random.between(1, faultsEndMs / 2), action: fault[1] },
-  ];
+  const begin = { atMs, action: fault[0] };
+  const end = { atMs: atMs + random.between(1, faultsEndMs / 2), action: fault[1] };
   return fault === crash && noRestarts ? [begin] : [begin, end];
 }
 

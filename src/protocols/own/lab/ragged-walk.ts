@@ -43,7 +43,8 @@ export function* walkRagged(walker: Walker): Steps {
   /** The latest event at which each node got a message that reached only a minority. */
   const confided = new Map<NodeId, number>();
   // A node that only listens, such as a learner, can disagree with another only if it misses what that one hears.
-  const [listeners, speakers] = [new Set<NodeId>(), new Set<NodeId>()];
+  const listeners = new Set<NodeId>();
+  const speakers = new Set<NodeId>();
   const deafChance = pick(random, [0, 70, 70, 90]);
   let hasDeaf = walker.happens(deafChance);
   let deaf: NodeId | undefined;

@@ -111,7 +111,8 @@ export function stepNumbersOf(records: readonly TraceRecord[]): ReadonlyMap<Trac
 }
 
 function failureOf(run: RunStartRecord, records: readonly TraceRecord[]): RecordedFailure {
-  const [judge, outcome] = [createJudge(false), new OwnProtocolOutcome()];
+  const judge = createJudge(false);
+  const outcome = new OwnProtocolOutcome();
   for (const record of records) {
     judge.fold(record);
     outcome.fold(record);
@@ -158,7 +159,8 @@ function splitAtLastFault(
   }
   const effects = history.flatMap((happening) => (happening.kind === 'step' ? happening.effects : []));
   const timersMs = effects.map((effect) => (effect.type === 'set-timer' ? effect.maxMs : 0));
-  const [steps, rest] = [all.slice(0, count), all.slice(count)];
+  const steps = all.slice(0, count);
+  const rest = all.slice(count);
   return { steps, stepsEndMs: networkChangedMs, rest, lost, longestTimerMs: maxOf(timersMs, 0) };
 }
 

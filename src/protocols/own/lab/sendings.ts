@@ -22,7 +22,8 @@ export function sendingsOf(records: readonly TraceRecord[]): readonly Sending[] 
   return steps.flatMap((step) =>
     step.effects.flatMap((effect) => {
       if (effect.type !== 'send' || effect.message.type !== 'json') return [];
-      const [{ body }, { to }] = [effect.message, effect];
+      const { body } = effect.message;
+      const { to } = effect;
       const missed = to.filter(
         (node) => !arrived.has(`${step.node} ${step.incarnation} ${step.sequence} ${node} ${body}`),
       );

@@ -56,7 +56,8 @@ export function stallOf({ records, configuration }: Pick<ProtocolRun, 'records' 
     }
   const decided = steps.flatMap(slotsDecidedIn);
   const highestSlot = maxOf(decided, -1);
-  const [field, sendings] = [slotFieldOf(steps), sendingsOf(records)];
+  const field = slotFieldOf(steps);
+  const sendings = sendingsOf(records);
   const about = (slot: number): readonly Sending[] =>
     field === null ? [] : sendings.filter(({ body }) => messageFieldsOf(body).get(field) === slot);
   // Many logs begin with slot 1.
@@ -91,7 +92,8 @@ function stalledNodeOf(
   lastSettled: number,
 ): StalledNode {
   let status: StalledNode['status'] = 'up';
-  const [ever, sinceStart] = [new Set<number>(), new Set<number>()];
+  const ever = new Set<number>();
+  const sinceStart = new Set<number>();
   for (const record of records) {
     if (record.kind === 'process' && record.subject === node) status = statusAfter[record.event.type] ?? status;
     if (record.kind !== 'step' || record.node !== node) continue;
@@ -138,7 +140,8 @@ function slotFieldOf(steps: readonly StepRecord[]): string | null {
   const matched = new Map<string, Set<unknown>>();
   const mismatched = new Set<string>();
   for (const step of steps) {
-    const [slots, { input }] = [slotsDecidedIn(step), step];
+    const slots = slotsDecidedIn(step);
+    const { input } = step;
     if (slots.length === 0 || input.type !== 'message' || input.message.type !== 'json') continue;
     for (const [name, value] of messageFieldsOf(input.message.body)) {
       if (slots.some((slot) => slot === value)) getOrAdd(matched, name, () => new Set()).add(value);

@@ -28,8 +28,10 @@ export type Difference = { readonly number: number | null; readonly record: Step
 /** Returns the first step with other effects. If a state differs earlier, the first such step comes before it. */
 export function differencesOf(protocol: UserProtocol, schedule: Schedule, taken: TakenSteps): readonly Difference[] {
   const invariants = new Set([...schedule.invariants, ...Object.keys(protocol.invariants ?? {})]);
-  const [recorded, replayed] = [stepsByNode(schedule.origins.values()), stepsByNode(taken.run.records)];
-  const [readBefore, readNow] = [createReader(recorded, invariants), createReader(replayed, invariants)];
+  const recorded = stepsByNode(schedule.origins.values());
+  const replayed = stepsByNode(taken.run.records);
+  const readBefore = createReader(recorded, invariants);
+  const readNow = createReader(replayed, invariants);
   const pairs = [
     ...[...replayed].map(([node, [record]]) => ({ number: firstStart, original: recorded.get(node)?.[0], record })),
     ...[...taken.stepsByRecord].map(([record, { number, happening }]) => ({
@@ -43,8 +45,10 @@ export function differencesOf(protocol: UserProtocol, schedule: Schedule, taken:
     if (original?.kind !== 'step' || record?.kind !== 'step') continue;
     // The recording lacks a first start if the node was killed during it.
     if (number === firstStart && original.input.type === 'boot' && original.input.recovered.length > 0) continue;
-    const [before, now] = [readBefore(original), readNow(record)];
-    const [removed, added] = [without(before.actions, now.actions), without(now.actions, before.actions)];
+    const before = readBefore(original);
+    const now = readNow(record);
+    const removed = without(before.actions, now.actions);
+    const added = without(now.actions, before.actions);
     if (removed.length + added.length > 0)
       return [...found, { number, record, kind: 'effects', removed, added, kept: without(now.actions, added) }];
     const states = found.length === 0 ? differingStates(before.state, now.state) : null;
@@ -69,7 +73,10 @@ function createReader(
     const node = getOrAdd(nodes, step.node, () => ({ read: 0, disk: '', state: '{}' }));
     const all = steps.get(step.node) ?? [];
     for (const { input, effects } of all.slice(node.read, all.indexOf(step, node.read) + 1)) {
-      if (input.type === 'boot') [node.disk, node.state] = [input.recovered.reduce(dataAfter, ''), '{}'];
+      if (input.type === 'boot') {
+        node.disk = input.recovered.reduce(dataAfter, '');
+        node.state = '{}';
+      }
       node.disk = effects.flatMap((effect) => writtenRecord(effect) ?? []).reduce(dataAfter, node.disk);
       node.state = effects.find((effect) => effect.type === 'state')?.text ?? node.state;
       node.read++;
@@ -124,7 +131,8 @@ const isSame = (a: Action, b: Action): boolean =>
 /** Returns the fields that differ. One that the edit has added or removed is no difference in behaviour. */
 function differingStates(before: string, now: string): { readonly before: string; readonly now: string } | null {
   if (before === now) return null;
-  const [old, present] = [fieldsOf(before), fieldsOf(now)];
+  const old = fieldsOf(before);
+  const present = fieldsOf(now);
   if (old === null || present === null) return { before, now };
   const names = [...old.keys()].filter((name) => present.has(name) && present.get(name) !== old.get(name));
   const wordsOf = (fields: typeof old): string => names.map((name) => `${name}=${fields.get(name)}`).join(' ');

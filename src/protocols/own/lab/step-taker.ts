@@ -65,7 +65,8 @@ export class StepTaker {
   /** Each step reads what it read in the recording, so a further random number in one step changes no other. */
   hostOf(node: NodeId, start: number): NodeHost {
     const further = seededRandom(hashNumbers(this.schedule.seed, 0x57e9, node, start));
-    let [offsetMs, latestMs] = [0, Number.NEGATIVE_INFINITY];
+    let offsetMs = 0;
+    let latestMs = Number.NEGATIVE_INFINITY;
     return {
       now: () => {
         const { reading = null, atMs = 0 } = this.#readings.get(node) ?? {};

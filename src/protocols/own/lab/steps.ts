@@ -173,7 +173,8 @@ class StepList {
   }
 
   #resultOf({ node, effects }: TakenStep, sentBy: number, nowMs: number): Result {
-    const [timers, idOf] = [this.#timersOf(node), createMessageIds(sentBy)];
+    const timers = this.#timersOf(node);
+    const idOf = createMessageIds(sentBy);
     const sent: Result['sent'][number][] = [];
     for (const [place, effect] of effects.entries()) {
       if (effect.type === 'set-timer') {

@@ -63,7 +63,8 @@ export class OwnTrafficWords implements TrafficWords {
 
   ofStep(step: StepRecord): StepTexts {
     const { node, incarnation, sequence, atMs, effects } = step;
-    const [cause, arrival] = [this.#causeOf(step), this.#arrivalOf(step)];
+    const cause = this.#causeOf(step);
+    const arrival = this.#arrivalOf(step);
     this.#stepTimes.set(`${node} ${incarnation} ${sequence}`, atMs);
     if (effects.some(({ type }) => type === 'state')) this.#changedAtMs.set(node, atMs);
     const texts = effects.map((effect) => this.#effectText(node, effect));
@@ -150,6 +151,7 @@ const isRestartOf = (exit: TraceRecord, next: TraceRecord | undefined): boolean 
 
 function shortenedDisk(text: string): string {
   if (text.length <= diskLengthMax) return text;
-  const [start, end] = [text.slice(0, diskStartLength), text.slice(diskStartLength - diskLengthMax)];
+  const start = text.slice(0, diskStartLength);
+  const end = text.slice(diskStartLength - diskLengthMax);
   return `${start.toWellFormed()} ... ${end.toWellFormed()}`;
 }

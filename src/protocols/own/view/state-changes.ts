@@ -37,7 +37,8 @@ function entryPath(path: string, key: string): string {
 
 /** Both states are JSON. One that is no object is a single field without a name. */
 export function stateChanges(json: string, earlierJson: string): readonly StateChange[] {
-  const [fields, earlier] = [fieldsIn(json), fieldsIn(earlierJson)];
+  const fields = fieldsIn(json);
+  const earlier = fieldsIn(earlierJson);
   const names = new Set([...fields.keys(), ...earlier.keys()]);
   if (!fields.has('')) names.delete('');
   return [...(fields.has('') ? [''] : names)].flatMap((name) =>
@@ -59,7 +60,8 @@ function changesOf(path: string, isEntry: boolean, value: unknown, earlier: unkn
   const json = JSON.stringify(value) ?? '';
   if (json === (JSON.stringify(earlier) ?? '')) return [];
   const whole = [{ path, isEntry, value }];
-  const [now, before] = [entriesOf(value), entriesOf(earlier)];
+  const now = entriesOf(value);
+  const before = entriesOf(earlier);
   if (now === null || before?.isList !== now.isList || json.length <= wholeLengthMax) return whole;
   const changes = comparedKeys(now, before).flatMap((key) =>
     changesOf(entryPath(path, key), true, now.byKey.get(key), before.byKey.get(key)),

@@ -142,7 +142,8 @@ const quotedBrief = (text: string): string => quotedValue(briefValueText(text));
 function typedOutcome(run: ShownRun): TypedOutcome | null {
   const typed = run.cluster.typedCommand;
   if (typed === null) return null;
-  const [request, client] = [quotedBrief(typed.operation), labelIn(run, typed.client)];
+  const request = quotedBrief(typed.operation);
+  const client = labelIn(run, typed.client);
   if (typed.answer !== null) return { text: `${request} is answered: ${quotedBrief(typed.answer)}`, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (typed.isForgotten || node === undefined || !isAlive(node))

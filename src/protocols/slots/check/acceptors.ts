@@ -163,7 +163,8 @@ export class Acceptors {
         acceptor.promised = { value: ballot, origin };
       return;
     }
-    const [low, high] = [this.violations.ballotText(ballot), this.violations.ballotText(promised.value)];
+    const low = this.violations.ballotText(ballot);
+    const high = this.violations.ballotText(promised.value);
     const who = this.violations.label(node);
     const text = `${who} promises ballot ${low}, although it had promised the higher ballot ${high}`;
     const second = evidence(origin, `${this.violations.label(node)} promised ballot ${low}`);

@@ -197,7 +197,8 @@ export class AppliedSlots {
           : `the snapshot of ${this.violations.label(origin.node)}`;
       return `${snapshot} has the checksum ${hexDigest(value.digest)}`;
     };
-    const [first, second] = [evidence(known.origin, words(known)), evidence(told.origin, words(told))];
+    const first = evidence(known.origin, words(known));
+    const second = evidence(told.origin, words(told));
     const hint = determinismHint(this.app);
     const text = `two snapshots differ, although both cover the same slots (those below ${slot})${hint}`;
     this.violations.addViolation('snapshot-keeps-slots', text, first, second);
@@ -289,10 +290,8 @@ export class AppliedSlots {
     if (remains === null)
       this.violations.addSkippedCheck(forgottenSlotText(`${this.violations.label(node)} applied`, slot));
     else if (remains.digest !== digest) {
-      const [known, other] = [
-        this.violations.batchOrDigestText(remains.digest, null),
-        this.violations.batchOrDigestText(digest, null),
-      ];
+      const known = this.violations.batchOrDigestText(remains.digest, null);
+      const other = this.violations.batchOrDigestText(digest, null);
       const text = `nodes applied two different values for slot ${slot}: ${known} and ${other}`;
       const first = evidence(
         origin,

@@ -232,7 +232,8 @@ export class LogProperties {
   }
 
   get waitingSinceMs(): number | null {
-    const [claims, pledges] = [this.pendingQuorums.waitingSinceMs, this.promiseCrossCheck.waitingSinceMs];
+    const claims = this.pendingQuorums.waitingSinceMs;
+    const pledges = this.promiseCrossCheck.waitingSinceMs;
     return claims === null || pledges === null ? (claims ?? pledges) : Math.min(claims, pledges);
   }
 

@@ -322,7 +322,8 @@ export class ChosenValues {
       candidate.isConflictReported = true;
       const words = `${this.#words(history, chosen.digest)} and ${this.#words(history, candidate.digest)}`;
       const text = `two different values are chosen in slot ${slot}: ${words}`;
-      const [first, second] = [this.quorumEvidence(history, chosen), this.quorumEvidence(history, candidate)];
+      const first = this.quorumEvidence(history, chosen);
+      const second = this.quorumEvidence(history, candidate);
       this.violations.addViolation('agreement', text, first, second);
     }
     return true;
@@ -368,7 +369,8 @@ export class ChosenValues {
     const lowerBallot = this.violations.ballotText(chosen.ballot);
     const lower = `${this.#words(history, chosen.digest)} was chosen in the lower ballot ${lowerBallot}`;
     const text = `a leader proposes ${what}, although ${lower}`;
-    const [first, second] = [this.quorumEvidence(history, chosen), this.#proposalEvidence(history, other)];
+    const first = this.quorumEvidence(history, chosen);
+    const second = this.#proposalEvidence(history, other);
     this.violations.addViolation('safe-at', text, first, second);
   }
 

@@ -26,7 +26,8 @@ export function isSameStall(expected: readonly string[], actual: readonly string
   const isStall = (line: string): boolean =>
     line.startsWith('progress is violated') || (isOfLearner && /^all-learned is violated(?!: slot=)/.test(line));
   const others = (lines: readonly string[]): string => lines.filter((line) => !isStall(line)).join('\n');
-  const [before, now] = [expected.find(isStall), actual.find(isStall)];
+  const before = expected.find(isStall);
+  const now = actual.find(isStall);
   if (before === undefined || now === undefined) return false;
   const agreesIn = (field: string): boolean => {
     const stated = valuesOf(field, before);

@@ -41,7 +41,8 @@ export async function checkCourse(options: CheckCourseOptions, isJson: boolean):
     if (!read.ok) return exitWithUsageError(`${name}: ${read.reason}`);
     files.push(parseValueFile(name, read.bytes.toString('latin1')));
   }
-  const [learnedFiles, submitted] = [files.slice(0, course.length), files.slice(course.length)];
+  const learnedFiles = files.slice(0, course.length);
+  const submitted = files.slice(course.length);
   const checks = runCourseChecks({ learnedFiles, proposedFiles: submitted, acceptors });
   const causes = hasPassed(checks) ? [] : fileFormatDifferences(files);
   const text = isJson

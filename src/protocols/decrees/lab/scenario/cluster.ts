@@ -85,7 +85,8 @@ function layoutWithNamedNodes(names: readonly string[], counts: RoleCounts): Par
   }
   const first = (seat: keyof RoleCounts): readonly NodeId[] =>
     names.slice(0, counts[seat] ?? names.length).map((_, id) => nodeId(id));
-  const [proposers, acceptors] = [first('proposers'), first('acceptors')];
+  const proposers = first('proposers');
+  const acceptors = first('acceptors');
   return { ok: true, value: { proposers, acceptors, learners: first('learners'), clients: first('clients'), names } };
 }
 

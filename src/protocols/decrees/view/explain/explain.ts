@@ -44,13 +44,11 @@ export function explainClusterRoles(
 ): readonly string[] {
   const nodes = [...clusterView.nodes.values()];
   const proposers = nodes.filter(({ roles }) => roles.includes('proposer'));
-  const [voting, proposing] = [
-    nodeNames(naming, acceptors),
-    nodeNames(
-      naming,
-      proposers.map(({ node }) => node),
-    ),
-  ];
+  const voting = nodeNames(naming, acceptors);
+  const proposing = nodeNames(
+    naming,
+    proposers.map(({ node }) => node),
+  );
   return [
     acceptors.length === 1
       ? `${voting} is the only acceptor, so one vote is a quorum.`
@@ -106,7 +104,9 @@ export function explainManualMoves(
 ): readonly string[] {
   if (how === 'lost') return explainLostMessages(traffic, naming);
   return traffic.map((moved) => {
-    const [from, to, type] = [naming.label(moved.from), naming.label(moved.to), moved.message.type];
+    const from = naming.label(moved.from);
+    const to = naming.label(moved.to);
+    const type = moved.message.type;
     switch (how) {
       case 'twice':
         return `The ${messageNoun(type)} from ${from} to ${to} now exists twice. Paxos must cope with duplicates.`;
@@ -216,7 +216,8 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
 
 /** Explains the last of these records. The result is empty if there is nothing to explain. */
 export function explainLastOf(records: readonly TraceRecord[]): readonly string[] {
-  const [run, last] = [records[0], records.at(-1)];
+  const run = records[0];
+  const last = records.at(-1);
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();

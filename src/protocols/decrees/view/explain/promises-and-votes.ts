@@ -225,7 +225,8 @@ export function explainRejected(
   const heard = `${self} hears that ${sender} has promised ballot ${higher}, so ${self}'s next ballot will be higher.`;
   const isActive = tally?.phase === 'preparing' || tally?.phase === 'accepting';
   if (!isActive) return [heard];
-  const [rejected, current] = [step.ballotText(ballot), step.ballotText(tally.ballot)];
+  const rejected = step.ballotText(ballot);
+  const current = step.ballotText(tally.ballot);
   if (isSameBallot(ballot, tally.ballot))
     return [`${self} hears that ${sender} rejected ballot ${rejected}, but ${self} does not give up this ballot.`];
   return [`${sender} rejected only ballot ${rejected}, so ${self} does not give up ballot ${current}.`, heard];
@@ -236,7 +237,8 @@ export function explainRejected(
  */
 function sameRoundText(step: StepToExplain, higher: Ballot, lower: Ballot): string {
   if (higher.round !== lower.round || higher.node === lower.node) return '';
-  const [winner, loser] = [step.label(higher.node), step.label(lower.node)];
+  const winner = step.label(higher.node);
+  const loser = step.label(lower.node);
   // Within one round, the ballot with the higher node id wins. Mention ids only if the labels show them, as "p1" does.
   // A label like "Amy" does not.
   const isNumbered = winner.slice(1) === String(higher.node);
@@ -262,7 +264,8 @@ export function explainPrepare(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const node = statusBefore.clusterView.nodes.get(record.node);
-  const [promised, accepted] = [node?.promisedBallot ?? null, node?.acceptedProposal ?? null];
+  const promised = node?.promisedBallot ?? null;
+  const accepted = node?.acceptedProposal ?? null;
   const asked = step.ballotText(ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {
@@ -312,7 +315,8 @@ export function explainAccept(
   const { record, statusBefore } = step;
   const self = step.label(record.node);
   const node = statusBefore.clusterView.nodes.get(record.node);
-  const [promised, accepted] = [node?.promisedBallot ?? null, node?.acceptedProposal ?? null];
+  const promised = node?.promisedBallot ?? null;
+  const accepted = node?.acceptedProposal ?? null;
   const ballot = step.ballotText(proposal.ballot);
   const rejection = findSentMessage(step.record, 'rejected');
   if (rejection !== null) {

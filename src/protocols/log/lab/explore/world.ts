@@ -404,7 +404,8 @@ export function logStateSpaceOf(world: LogWorld): StateSpace {
   const numbersPerState = count + 1;
   const lastFingerprint = new Int32Array(2);
   const isBefore = (a: number, b: number): boolean => {
-    const [ofA, ofB] = [stateTable.hashLanesA[a] ?? 0, stateTable.hashLanesA[b] ?? 0];
+    const ofA = stateTable.hashLanesA[a] ?? 0;
+    const ofB = stateTable.hashLanesA[b] ?? 0;
     return ofA === ofB ? (stateTable.hashLanesB[a] ?? 0) < (stateTable.hashLanesB[b] ?? 0) : ofA < ofB;
   };
   return {

@@ -75,7 +75,9 @@ function layoutOfOptions(words: readonly string[]): ClusterLayout | null {
   if (replicas < 1 || window < 1 || batch < 1 || draft['snapshot-every'] < 1) return null;
   let next = 0;
   const take = (count: number): readonly NodeId[] => Array.from({ length: count }, () => nodeId(next++));
-  const [members, joining, asking] = [take(replicas), take(joiners), take(clients)];
+  const members = take(replicas);
+  const joining = take(joiners);
+  const asking = take(clients);
   const log: LogSettings = {
     members,
     joiners: joining,

@@ -105,7 +105,8 @@ export function possibleConfigurations(
   requestedChanges: readonly string[] = progress.requestedChanges,
 ): readonly MemberConfiguration[] {
   const { configurations } = progress;
-  const [first, newest] = [configurations[0], configurations.at(-1)];
+  const first = configurations[0];
+  const newest = configurations.at(-1);
   if (first === undefined || newest === undefined) return [];
   const disks = new Map(replicasOf(logSettings).map((node) => [node, diskOf(world.nodes, node).id]));
   const found: MemberConfiguration[] = [];

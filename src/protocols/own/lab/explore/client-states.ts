@@ -62,8 +62,10 @@ export class ClientStates {
     private readonly protocol: UserProtocol,
     private readonly graph: NodeGraph,
   ) {
-    const [lists, model] = [requestListsOf(protocol), modelOf(protocol)];
-    [this.#lists, this.#waits] = [lists, doClientsWait(protocol)];
+    const lists = requestListsOf(protocol);
+    const model = modelOf(protocol);
+    this.#waits = doClientsWait(protocol);
+    this.#lists = lists;
     this.model = model && new GuardedModel(model);
     const asked = lists.map(({ length }) => (this.#waits ? 0 : Math.min(length, 1)));
     this.#idOf({ asked, answered: lists.map(() => 0), answers: [], orders: null });

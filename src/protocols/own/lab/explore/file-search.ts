@@ -173,8 +173,11 @@ export class FileSearch {
 
   #orderTimers(finding: string): SearchEvent {
     this.#before = { bounds: this.largestBounds(), states: this.states, steps: this.steps };
-    [this.#keepsTimerOrder, this.#isExhausted] = [true, false];
-    [this.#finished, this.#suspect, this.#findCounts] = [[], new Map(), new Map()];
+    this.#keepsTimerOrder = true;
+    this.#isExhausted = false;
+    this.#finished = [];
+    this.#suspect = new Map();
+    this.#findCounts = new Map();
     this.#space = new ClusterSpace(this.setup.protocol, this.graph, this.bounds, true);
     this.#search = new RisingBounds(this.#space);
     return { type: 'timers-ordered', finding };

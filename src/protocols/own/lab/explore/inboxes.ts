@@ -55,7 +55,8 @@ export class Inboxes {
     const known = this.#added.get(inbox, message.id);
     if (known >= 0) return known;
     const { orderedLinks, noDuplicates } = this.assumptions;
-    const [list, entry] = [itemOf(this.#lists, inbox), message.id << 3];
+    const list = itemOf(this.#lists, inbox);
+    const entry = message.id << 3;
     const place =
       1 + list.findLastIndex((each) => (orderedLinks ? this.#senderOf(each) <= message.from : each >> 3 <= message.id));
     // A message that can arrive twice stands for equal ones right behind it.

@@ -138,7 +138,8 @@ export class NodeGraph {
 
   /** Takes the step again that was interrupted. */
   repeatRunningStep(): void {
-    const [running, wanted] = [this.#running, this.#wanted];
+    const running = this.#running;
+    const wanted = this.#wanted;
     if (running !== null) this.#step(running.source, this.#rebuilt(running.source), running.input, wanted);
   }
 
@@ -274,7 +275,8 @@ export class NodeGraph {
   }
 
   #step(source: Local, copy: Copy, input: NodeInput, wanted: readonly number[]): Outcome {
-    const [{ node }, { machine, timers }] = [source, copy];
+    const { node } = source;
+    const { machine, timers } = copy;
     this.work += workPerStep;
     this.#wanted = wanted;
     this.#drawn = [];
@@ -283,7 +285,9 @@ export class NodeGraph {
     const effects = machine.step(machineInputOf(input, copy));
     this.noteReading(() => `node n${node}, given ${inputText(input)},`);
     this.#requests.noteStep(node, machine);
-    const [sends, decisions, timerChanges]: [SentInput[], [number, string][], TimerChange[]] = [[], [], []];
+    const sends: SentInput[] = [];
+    const decisions: [number, string][] = [];
+    const timerChanges: TimerChange[] = [];
     let fault = machine.unknownReason;
     let afterMs = 0;
     for (const effect of effects) {

@@ -227,7 +227,8 @@ class Replay {
     for (const datagram of sent) {
       const isOfLink = ({ from, to }: Pick<Datagram, 'from' | 'to'>): boolean =>
         from === datagram.from && to === datagram.to;
-      const [real, meant] = [sent.filter(isOfLink), expected.filter(isOfLink)];
+      const real = sent.filter(isOfLink);
+      const meant = expected.filter(isOfLink);
       const body =
         (real.length === meant.length ? meant[real.indexOf(datagram)]?.body : null) ?? bodyOf(datagram.message);
       getOrAdd(this.#sent, keyOf(datagram.from, datagram.to, body), () => []).push(datagram);
