@@ -230,15 +230,15 @@ async function openBroadcastClient(config: string, { onRecord }: ConnectionListe
   const { configuration } = loaded;
   const client = { value: null, proposerIndex: 0, afterMs: 0 };
   const node = await startStandaloneBroadcastNode({
-    ...{ node: clientNode, configuration, cluster: broadcastClusterId(configuration.multicast) },
+    node: clientNode,
+    configuration,
+    cluster: broadcastClusterId(configuration.multicast),
     machine: createBroadcastMachine({ configuration, self: clientNode, client }, configuration.multicast),
-    ...{
-      seed: drawSeed(),
-      rules: [],
-      report: onRecord,
-      note: () => {},
-      acceptsDatagrams: () => true,
-    },
+    seed: drawSeed(),
+    rules: [],
+    report: onRecord,
+    note: () => {},
+    acceptsDatagrams: () => true,
   });
   return {
     configuration,

@@ -43,7 +43,9 @@ export async function startLogClient(
   const start = (appName: AppName) =>
     startStandaloneNode({
       ...clientNodeOptions({ ...cluster, logSettings: { ...logSettings, app: appName } }),
-      ...{ seed: drawSeed(), rules: [], note: () => {} },
+      seed: drawSeed(),
+      rules: [],
+      note: () => {},
       report(record) {
         // Only a replica with the same app gets a message through.
         if (record.kind === 'step' && record.input.type === 'message') settle(appName);

@@ -72,8 +72,12 @@ export async function loadPaxosConf(file: string, wishes: MulticastOptions): Pro
 }
 
 const logSettingsOf = (members: readonly NodeId[], acceptorsMax: number): LogSettings => ({
-  ...{ members, joiners: [], quorums: majorityQuorums(acceptorsMax), app: 'chat' as const },
-  ...{ ...broadcastLogSettings, skipSlot: null },
+  members,
+  joiners: [],
+  quorums: majorityQuorums(acceptorsMax),
+  app: 'chat' as const,
+  ...broadcastLogSettings,
+  skipSlot: null,
 });
 
 const isLoopback = (address: string): boolean => address.startsWith('127.');

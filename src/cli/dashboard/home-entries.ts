@@ -76,7 +76,11 @@ export function builtInEntries(
   const entryOf = ({ name, title, teaches }: PresetEntry, section: 'Run' | 'Learn', group: string): HomeEntry => {
     const tried = presetsWithTries.find((each) => each.name === name);
     return {
-      ...{ section, group, name, title, teaches: [teaches] },
+      section,
+      group,
+      name,
+      title,
+      teaches: [teaches],
       ...tried,
       ...demoPresets.find((each) => each.name === name),
       ...(tried === undefined
@@ -193,7 +197,11 @@ function exampleEntry({
 }: (typeof exampleProtocols)[number]) {
   const nodes = { role: 'node', labels: Array.from({ length: nodeCount }, (_, id) => `n${id}`) };
   return {
-    ...{ section: 'Run' as const, group: 'Protocols like your own', name: '', title, thingsToTry },
+    section: 'Run' as const,
+    group: 'Protocols like your own',
+    name: '',
+    title,
+    thingsToTry,
     words: 'write, implement, my own protocol, example, JavaScript',
     teaches: [teaches],
     sketch:

@@ -40,7 +40,11 @@ export function createWorkload(
   const noLast = (): readonly MessageBody[] => [];
   const half = (): boolean => random.between(0, 1) === 0;
   const alike = (nextRequest: () => MessageBody): HostedWorkload => ({
-    ...{ nextRequest, finalRead: null, probeRequest: nextRequest, lastRequests: noLast, observeAnswer: () => {} },
+    nextRequest,
+    finalRead: null,
+    probeRequest: nextRequest,
+    lastRequests: noLast,
+    observeAnswer: () => {},
   });
   const mixed = (write: () => MessageBody): HostedWorkload => ({
     nextRequest: () => (half() ? write() : read),

@@ -298,7 +298,9 @@ export function addHostCommand(
         testCount:
           (testCount === 0 && `expected a whole number from 1 to ${testCountMax}`) ||
           (testCount > 1 && !isHeadless(options) && 'the dashboard shows one run; to repeat the test, add --headless'),
-        ...{ logStderr: logReason, logNetSend: logReason, logNetRecv: logReason },
+        logStderr: logReason,
+        logNetSend: logReason,
+        logNetRecv: logReason,
       });
       const runCount = isHeadless(options) ? Math.max(1, testCount) : 1;
       if (own.course !== undefined) {

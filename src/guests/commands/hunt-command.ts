@@ -78,14 +78,12 @@ export function addHuntCommand(
         const inFile = isReplay && 'with --replay, the line "cluster" of the file sets it';
         const noSearch = isReplay && 'it applies to a search, and --replay only repeats the steps of the file';
         reportIgnoredOptions(command, {
-          ...{
-            workload: inFile,
-            nodeCount: inFile,
-            timeLimit: noSearch,
-            faults: noSearch,
-            out: noSearch,
-            seed: noSearch,
-          },
+          workload: inFile,
+          nodeCount: inFile,
+          timeLimit: noSearch,
+          faults: noSearch,
+          out: noSearch,
+          seed: noSearch,
           consistencyModels: !isReplay && unlessWorkload(own.workload, 'txn-*'),
         });
         const { runHuntCommand } = await import('./hunt.js');

@@ -59,9 +59,18 @@ export async function runHuntCommand(
   if (fileProblem !== null) return exitWithUsageError(fileProblem);
   const plan = createHostPlan(
     {
-      ...{ bin: own.bin, programArguments: own.programArguments, concurrency: { count: clientCount, isEach: false } },
-      ...{ workload: schedule?.workload ?? own.workload, nodeCount: schedule?.nodeCount ?? own.nodeCount },
-      ...{ rate: 0, latency: 0, latencyDist: 'constant', loss: 0, nemesis: [], nemesisInterval: 0, topology: 'total' },
+      bin: own.bin,
+      programArguments: own.programArguments,
+      concurrency: { count: clientCount, isEach: false },
+      workload: schedule?.workload ?? own.workload,
+      nodeCount: schedule?.nodeCount ?? own.nodeCount,
+      rate: 0,
+      latency: 0,
+      latencyDist: 'constant',
+      loss: 0,
+      nemesis: [],
+      nemesisInterval: 0,
+      topology: 'total',
       consistencyModels: own.consistencyModels,
       // Uses only two keys, so that requests often hit the same key and the final read can cover every key.
       keyCount: 2,

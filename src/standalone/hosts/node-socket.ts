@@ -36,7 +36,10 @@ export async function openHostSocket(options: HostSocketOptions): Promise<HostSo
   const address = ownIndex === null ? null : (places.addresses[ownIndex] ?? null);
   const isStray = address !== null && !isLocalAddress(address);
   const opened: Promise<SealedSocket> = openSealedSocket({
-    ...{ key, hosts: places.hosts, ownIndex, ownPort },
+    key,
+    hosts: places.hosts,
+    ownIndex,
+    ownPort,
     async onNotice(bytes, sender, senderIndex) {
       const through = await opened;
       duplicateIdCheck?.handleNotice(bytes, senderIndex, through);

@@ -269,7 +269,10 @@ export async function openSealedSocket(options: SealedSocketOptions): Promise<Se
 }
 
 const newPeer = (address: string | null, port: number): Peer => ({
-  ...{ address, port, incarnationId: null, waitingDatagrams: [] },
+  address,
+  port,
+  incarnationId: null,
+  waitingDatagrams: [],
   partialDatagrams: new Map(),
 });
 

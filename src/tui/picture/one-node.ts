@@ -8,8 +8,16 @@ import { faultMarksOf, type Network } from './network.js';
 const unknown = span('?', 'faint');
 
 const coveredCard = ({ node, name, presence, trouble, side }: Card): Card => ({
-  ...{ node, name, presence, trouble, side, standing: null, isLeader: false },
-  ...{ rows: [textRow('', unknown)], summary: textRow('', unknown), brief: unknown },
+  node,
+  name,
+  presence,
+  trouble,
+  side,
+  standing: null,
+  isLeader: false,
+  rows: [textRow('', unknown)],
+  summary: textRow('', unknown),
+  brief: unknown,
 });
 
 /** Only an observer knows how far a replica lags behind the others. */

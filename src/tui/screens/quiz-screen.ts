@@ -80,7 +80,9 @@ export function paintQuiz(state: State, quiz: Quiz, facts: RunFacts): readonly s
   const title = {
     tabs: [{ key: '', name, isShown: true }],
     parts: hasMore ? [{ text: 'Down for more', paint: bold }] : [{ text: question?.role ?? '', paint: dim }],
-    ...{ rightText: question === null ? '' : placeText(quiz), isFocused: true, width: columns },
+    rightText: question === null ? '' : placeText(quiz),
+    isFocused: true,
+    width: columns,
   };
   return [
     ...picture,

@@ -374,8 +374,15 @@ function createWatch(actions: readonly PlannedAction[], atMs: number | null): Wa
   const none: Pick<FaultSettings, 'rules' | 'groups'> = { rules: [], groups: [] };
   const { rules, groups } = actions.filter(isNetworkChange).reduce((faults, each) => faultsAfter(each, faults), none);
   return {
-    ...{ actions, atMs, rules: singleEffectRules(rules), groups },
-    ...{ activeRules: [], isPartitionActive: false, hasBegun: false, hasMatch: false, hasFate: false },
+    actions,
+    atMs,
+    rules: singleEffectRules(rules),
+    groups,
+    activeRules: [],
+    isPartitionActive: false,
+    hasBegun: false,
+    hasMatch: false,
+    hasFate: false,
   };
 }
 

@@ -125,7 +125,9 @@ export function addGradeCommand(
       const isLeftOut = own.only?.includes('survive') === false;
       reportIgnoredOptions(command, {
         nodesNeeded: programsOnly || (isLeftOut && '--only leaves out the test "survive"'),
-        ...{ config: courseOnly, mayLeave: courseOnly, nodeCount: programsOnly },
+        config: courseOnly,
+        mayLeave: courseOnly,
+        nodeCount: programsOnly,
         consistencyModels: unlessWorkload(workload ?? '', 'txn-*'),
       });
       if (!isCourse) {

@@ -77,7 +77,12 @@ export class BroadcastWork {
       .filter(([node, { nextSlot }]) => nextSlot < this.decidedEnd && nodes.runs(node))
       .map(
         ([node, { nextSlot, sinceMs, origin }]): OpenWait => ({
-          ...{ id: `learner ${node}`, waiting: [node], awaited: 'decision', slot: nextSlot, sinceMs, origin },
+          id: `learner ${node}`,
+          waiting: [node],
+          awaited: 'decision',
+          slot: nextSlot,
+          sinceMs,
+          origin,
           isServable: nextSlot < this.#offeredBelow(nodes) || (nodes.isEveryServerRunning && this.#canDecide(nodes)),
           limitMs: shortLimitMs,
         }),

@@ -148,7 +148,8 @@ export class AssumptionWatch {
 
   #link({ from, incarnation }: { readonly from: NodeId; readonly incarnation: number }, to: NodeId): Link {
     return getOrAdd(this.#links, `${linkKey(from, to)} ${incarnation}`, () => ({
-      ...{ from, to },
+      from,
+      to,
       history: new LinkHistory(nodesStartedLater(this.run.preset).has(to)),
     }));
   }

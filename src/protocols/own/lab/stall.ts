@@ -77,7 +77,9 @@ export function stallOf({ records, configuration }: Pick<ProtocolRun, 'records' 
   const sending = mentions.findLast(({ missed }) => missed.some((node) => lacking.includes(node)));
   return {
     waiting: [...waiting.values()].sort((a, b) => a.client - b.client),
-    ...{ lastAnswerMs, nodes, highestSlot },
+    lastAnswerMs,
+    nodes,
+    highestSlot,
     lowestGap: slot === undefined ? null : { slot, last: mentions.at(-1), lastLost: sending },
   };
 }

@@ -31,14 +31,12 @@ export type DiskContent = {
 
 export function diskContentOf(written: readonly PersistRecord[]): DiskContent {
   const held: DiskContent = {
-    ...{
-      promised: null,
-      accepted: new Map(),
-      decided: new Map(),
-      decidedBelow: 0,
-      snapshotBelow: 0,
-      latestSnapshot: null,
-    },
+    promised: null,
+    accepted: new Map(),
+    decided: new Map(),
+    decidedBelow: 0,
+    snapshotBelow: 0,
+    latestSnapshot: null,
     durableState: { promised: null, configurations: null },
     configurations: new Set(),
   };

@@ -442,8 +442,16 @@ function openCourseLog(
   name: string,
 ) {
   const runRecord: TraceRecord = {
-    ...{ node: null, incarnation: 1, sequence: 0, atMs: 0, kind: 'run', version: traceVersion, program: '' },
-    ...{ cluster: broadcastClusterId(configuration.multicast, runName), startedAt: new Date().toISOString(), url: '' },
+    node: null,
+    incarnation: 1,
+    sequence: 0,
+    atMs: 0,
+    kind: 'run',
+    version: traceVersion,
+    program: '',
+    cluster: broadcastClusterId(configuration.multicast, runName),
+    startedAt: new Date().toISOString(),
+    url: '',
     preset: presetOfPaxosConf(configFile, configuration, 0),
     byHand: true,
   };
