@@ -49,7 +49,8 @@ export async function openDashboardOn(
   runSaver: RunSaver = async () => ({ isSaved: false, text: '' }),
 ) {
   const runner = new CommandRunner({
-    screen: {} as Screen, // Only copy, suspend and redraw use the screen.
+    // Only copy, suspend and redraw use the screen. A random user copies by typing a "c" after a refused prompt.
+    screen: { copyToClipboard(_text) {} } as Screen,
     savePlace: saveInFolder('.'),
     copyText,
     openTarget,
