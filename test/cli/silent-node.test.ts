@@ -12,7 +12,7 @@ import { presetNamed } from '../sim/judged.js';
 
 const a1 = nodeId(1);
 
-test('a node that is not responding is the reason, until it answers again', { tags: 'slow' }, async () => {
+test('a node that is not responding is the reason, until it answers again', async () => {
   const preset = await presetNamed('run');
   const all: TraceRecord[] = [];
   runPreset({ preset, seed: 1, createMachine, onRecord: (record) => all.push(record) });
