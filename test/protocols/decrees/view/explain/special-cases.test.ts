@@ -27,7 +27,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['network/messages-may-come-in-any-order', 'a3 has already voted in ballot 1.p0', 'asked twice'],
   ['ballots/a-restarted-proposer-never-reuses-a-ballot', 'that is not on disk.', 'answers received'],
   ['learners/a-decision-survives-a-crash', 'The disk still holds the decision for x', 'no promise and no vote'],
-  ['friends/a-friend-that-restarts-knows-what-its-disk-holds', 'and the decision for The Big', 'next time'],
+  ['friends/a-friend-that-restarts-knows-what-its-disk-holds', 'and the decision for "The Big', 'next time'],
   ['crashes/one-sync-answers-many', 'a2 must first finish a disk write', 'queued'],
   ['crashes/one-sync-answers-many', 'waits for the command "sync a2"', '1.p1 waits'],
   ['crashes/a-crash-before-the-sync-leaves-no-trace', 'No message is in flight.', '(nothing)'],
