@@ -133,14 +133,17 @@ describe.each([
     ['SIGKILL', (terminal) => process.kill(pidIn(terminal), 'SIGKILL')],
   ])('after %s', async (_how, leave) => {
     // The shell's own word on a stopped or killed job would end the line too.
-    const script = `set -m; exec 2>/dev/null; sh -c 'echo pid=$$; exec PAXOS_TUI run2 --sim --paused'; read _`;
-    const terminal = kept(openInShell(script, size));
+    const job = `set -m; exec 2>/dev/null; sh -c 'echo pid=$$; exec PAXOS_TUI run2 --sim --paused'`;
+    // The shell reports its return in the window's title, which does not move the cursor.
+    const terminal = kept(openInShell(`${job}; printf '\\033]0;shell is back\\007'; read _`, size));
     // The emulator then ignores the mode, as GNU screen does by default.
     for (const final of hasAlternateScreen ? [] : ['h', 'l'])
       terminal.emulator.parser.registerCsiHandler({ prefix: '?', final }, ([mode]) => mode === 1049);
     await terminal.until(/SAFE +run2[\s\S]*─/);
     leave(terminal);
     await terminal.until(/^/, () => terminal.written().includes('\u001b[?1049l'));
+    // A job that is still stopping when its shell is killed stays behind for ever.
+    await terminal.until(/^/, () => terminal.written().includes('shell is back'));
     const rows = terminal.screen();
     const { cursorX, cursorY } = terminal.emulator.buffer.active;
     expect([cursorX, rows.slice(cursorY).join('')]).toEqual([0, '']);
