@@ -93,7 +93,7 @@ async function loseQuorum({ shows, press, screenshot }, save) {
   await press('r', allKnow('milk'));
   await press('l100\r', /100 ?%/);
   await press('pcoffee\r', /BLOCKED coffee/);
-  await press('o', /is lost.*resends/s);
+  await press('o', /Log of a2.*is lost.*resends/s);
   await sleep(settleMs);
   save('node-log.svg', screenshot());
   await press('H', /DECIDED coffee/);
@@ -135,7 +135,7 @@ async function killLeader({ shows, press, screenshot }, save) {
   await press('r', /3 of 3 replicas up/);
   await shows(/(?:executed 0\.\.4.*){3}/s);
   await press(down, /X kill r1/);
-  await press('o', /put B 1/);
+  await press('o', /Log of r1.*put B 1/s);
   await sleep(settleMs);
   save('log-viewer.svg', screenshot());
 }
