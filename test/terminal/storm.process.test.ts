@@ -59,7 +59,8 @@ const panes = /^ +SAFE +run\b[\s\S]*\n.* help$/;
  * the next key into an escape sequence. Typing a colon, ctrl-u, then Enter closes any prompt, help screen or page.
  */
 async function settle(terminal: Terminal, seed: number): Promise<void> {
-  terminal.press(`:\u0015\r:settled${seed}`);
+  // If the last random key was Esc, it may merge with the first colon.
+  terminal.press(`::\u0015\r:settled${seed}`);
   await terminal.until(new RegExp(`^ : settled${seed} *$`, 'm'));
   terminal.press('\u0015\r');
   await terminal.until(panes);

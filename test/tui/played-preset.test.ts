@@ -159,7 +159,7 @@ async function actWildly(player: Player, random: Random): Promise<void> {
   const kind = random.between(0, 2);
   if (kind === 0) await player.type(pick(random, ['up', 'down']), pick(random, keys));
   else await player.enter(kind === 1 ? pick(random, lines) : proposalOf(player, random));
-  if (player.store.state.overlay !== null) await player.type('escape');
+  if (player.store.state.overlay !== null) await player.type('esc');
 }
 
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('the saved run of %s', { tags: 'slow' }, (name) => {
@@ -336,7 +336,7 @@ describe('the notice', () => {
     const player = await playSettled('run3');
     await player.enter(':hold accept', 'ptea');
     await player.pass(30);
-    await player.type('h', 'enter', 'backspace', 'escape');
+    await player.type('h', 'enter', 'backspace', 'esc');
     await player.enter(':pace fast');
     expect((await player.trySave('a.yaml'))?.text).toMatch(
       /^Saved 2 actions\. Left out: 1 message to a\d delivered by hand; 1 message to a\d dropped by hand; changes of pace\./,
