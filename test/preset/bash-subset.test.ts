@@ -1,4 +1,5 @@
 /** A script comes to the same hosts.txt, launches and signals as in a real bash, or one of its lines gets a warning. */
+import { spawnSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import { lacks } from '../needs.js';
 import { isFuzzing, testSeeds } from '../seeds.js';
@@ -24,6 +25,17 @@ test.skipIf(lacks('bash 5'))('random scripts are read as bash runs them, or warn
 test.each(statementsOutside)('%s gets a warning with its line', (statement) => {
   expect(ourReading(scriptAround([statement])).problemLines).toContain(2);
 });
+
+test.skipIf(lacks('bash 5'))(
+  'a syntax error gets a warning even in a branch that is not taken',
+  { tags: 'slow' },
+  () => {
+    const scripts = statementsOutside.map((statement) => scriptAround([`if false; then ${statement}`, 'fi']));
+    const refused = scripts.filter((input) => spawnSync('bash', ['-n'], { input }).status !== 0);
+    expect(refused).not.toEqual([]);
+    expect(refused.filter((script) => ourReading(script).problemLines.length === 0)).toEqual([]);
+  },
+);
 
 test.skipIf(lacks('bash 5')).each(['declare -i v; v=1+2', 'python3 clidriver.py 9 {a..a} &', 'sleep 1; kill -INT $!'])(
   'bash does something else with %s, and the comparison sees it',

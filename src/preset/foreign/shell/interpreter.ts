@@ -15,6 +15,7 @@ import {
   type Command,
   shellNestingMax,
   type Pipeline,
+  countingLoopText,
   parseScript,
   type Redirection,
   ScriptRefusal,
@@ -414,9 +415,8 @@ class Interpreter {
       }
       case 'count': {
         const part = (index: number): string => expandText(command.heading, scope).split(';')[index]?.trim() || '1';
-        const heading = command.heading.map((piece) => (piece.type === 'text' ? piece.text : '$')).join('');
         const isPlain = command.heading.every((piece) => piece.type === 'text' || isPure([piece]));
-        if (!isPlain || heading.split(';').length !== 3) this.#outside(`for ((${heading}))`);
+        if (!isPlain) this.#outside(countingLoopText(command.heading));
         this.#sumStatus(part(0));
         return this.#loop(
           command,

@@ -89,6 +89,10 @@ export function parseScript(text: string, onOutside: OnOutsideLine, firstLineNum
 export const literalOf = (word: Word): string | null =>
   word.every(({ type }) => type === 'text') ? word.map((piece) => ('text' in piece ? piece.text : '')).join('') : null;
 
+/** Returns the beginning of a loop, with `$` for each expansion: `for ((i = 0; i < $; i++))`. */
+export const countingLoopText = (heading: Word): string =>
+  `for ((${heading.map((piece) => (piece.type === 'text' ? piece.text : '$')).join('')}))`;
+
 const textPiece = (text: string, isQuoted: boolean): WordPiece => ({ type: 'text', text, isQuoted });
 const wordEnd = /[ \t\n;&|<>()]/;
 const blockEnd = /(?:then|elif|else|fi|do|done|esac|\})(?![^ \t\n;&|<>()])|\)|;;/y;
@@ -194,7 +198,13 @@ class Parser {
       this.#expect('do');
       return this.#blockUntil('done');
     };
-    if (this.#token(/\(\(/y) !== null) return { type: 'count', heading: this.#sum(), body: body() };
+    if (this.#token(/\(\(/y) !== null) {
+      const lineNumber = this.#lineNumber;
+      const heading = this.#sum();
+      const text = countingLoopText(heading);
+      this.#require(text.split(';').length === 3, text, lineNumber);
+      return { type: 'count', heading, body: body() };
+    }
     const name = this.#token(/\w+/y) ?? this.#refuse('the name of a variable');
     this.#require(listed.name.test(name) && this.#sees(/[\s;]/y), `for ${name}`);
     return { type: 'for', name, words: this.#keyword('in') ? this.#words() : null, body: body() };
