@@ -53,11 +53,9 @@ export function traceOf(
   return records;
 }
 
-function runOf(workload: HostedWorkloadName, consistencyModel?: ConsistencyModel) {
-  const [nodes, clients] = [
-    [0, 1],
-    [2, 3],
-  ] as unknown as readonly (readonly NodeId[])[];
+export function runOf(workload: HostedWorkloadName, consistencyModel?: ConsistencyModel) {
+  const nodes = [0, 1] as NodeId[];
+  const clients = [2, 3] as NodeId[];
   const configuration = {
     ...{ proposers: [], acceptors: [], learners: [], clients, names: ['n1', 'n2', 'c1', 'c2'] },
     guests: { workload, nodes, services: [], ...(consistencyModel === undefined ? {} : { consistencyModel }) },

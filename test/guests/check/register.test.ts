@@ -1,5 +1,6 @@
 /** The linearizability check of `lin-kv`: example histories, counterexamples, and comparisons with brute force. */
 import { describe, expect, test } from 'vitest';
+import { Violations } from '../../../src/checker/verdict/violations.js';
 import { seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { HostedOperation } from '../../../src/guests/check/operation.js';
@@ -9,11 +10,13 @@ import {
   type Access,
   accessOf,
   judgeRegister,
+  RegisterChecker,
   relevantAccesses,
   shortestCounterexample,
   counterexampleSummary,
 } from '../../../src/guests/check/register-checker.js';
 import { testSeed } from '../../seeds.js';
+import { runOf } from './exchanges.js';
 
 const label = (node: NodeId): string => `c${node}`;
 
@@ -204,6 +207,100 @@ test('relevantAccesses() keeps only two operations of a long sequential history'
   const history = historyOf(words.join(' '));
   expect(relevantAccesses(history, Number.POSITIVE_INFINITY)).toHaveLength(2);
 });
+
+describe('a checker that forgets the past after each answer', () => {
+  test.each([
+    ['a read', '1w1@1- 2r1@3-4', [1, 3, 11, 15]],
+    ['a compare-and-set', '1w1@1- 2c1>2@3-4', [1, 3, 15]],
+    ['an unanswered compare-and-set, whose value was read', '1w1@1- 2c1>2@3- 2r2@5-6', [1, 3, 5, 15]],
+  ])('proves a stale read of an unanswered write that was seen by %s', (_name, past, calls) => {
+    expect(citedCalls(`${past} 1w3@11-12 2r3@13-14 2r1@15-16`)).toEqual(calls);
+  });
+
+  test('lets no unanswered write take effect twice, to explain a failed compare-and-set', () => {
+    expect(citedCalls('1w1@1- 2c1>2@3- 2r2@5-6 1w3@11-12 2r3@13-14 2x3>4@15-16')).toEqual([11, 15]);
+  });
+
+  describe('after the old value of an unanswered compare-and-set is overwritten', () => {
+    const past = '1w1@1-2 2c1>2@3- 1w3@5-6 2r3@7-8';
+
+    test.each([
+      ['proves that its new value cannot be read', '2r2@11-12', [1, 3, 5, 11]],
+      ['leaves it out of other evidence', '2x3>4@9-10', [5, 9]],
+      ['accepts a second write of the old value', '1w1@9-10 2r1@11-12', []],
+      ['does not blame the program if it may have succeeded after that write', '1w1@9-10 2r2@11-12', 'unknown'],
+    ])('%s', (_name, later, calls) => {
+      expect(citedCalls(`${past} ${later}`)).toEqual(calls);
+    });
+  });
+
+  test('agrees with trying all orders, and its evidence has no order either', { tags: 'slow' }, () => {
+    const random = seededRandom(testSeed(10));
+    const counts = { fits: 0, not: 0 };
+    for (let round = 0; round < 5_000; round++) {
+      const text = drawUnanswered((most) => random.between(0, most));
+      const history = historyOf(text);
+      const calls = citedCalls(text);
+      if (calls === 'unknown') {
+        const written = history.flatMap(({ writtenValue }) => writtenValue ?? []);
+        expect(new Set(written).size, text).toBeLessThan(written.length);
+        continue;
+      }
+      const isFitting = hasOrder(history, '');
+      expect(calls.length === 0, text).toBe(isFitting);
+      const cited = history.filter(({ from }) => calls.includes(from));
+      expect(hasOrder(cited, ''), text).toBe(isFitting);
+      counts[isFitting ? 'fits' : 'not']++;
+    }
+    expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(500);
+  });
+});
+
+/**
+ * Feeds a history to a checker, in which an unanswered operation times out at once. Returns the positions of the calls
+ * that the violation cites, or none if the history is linearizable.
+ */
+function citedCalls(text: string): readonly number[] | 'unknown' {
+  const violations = new Violations(runOf('lin-kv').preset.configuration);
+  const checker = new RegisterChecker(violations);
+  const events = historyOf(text).flatMap(({ operation }) => {
+    const timeout = { origin: operation.callOrigin, index: operation.callIndex, answer: { type: 'error', code: 0 } };
+    const completion = operation.completion ?? timeout;
+    return [
+      { index: operation.callIndex, operation, completion: null },
+      { index: completion.index, operation, completion },
+    ];
+  });
+  for (const { operation, completion } of events.sort((a, b) => a.index - b.index)) {
+    operation.completion = completion;
+    if (completion === null) checker.recordCall(operation);
+    else checker.recordAnswer(operation);
+    checker.judge();
+  }
+  if (violations.unknownCount > 0) return 'unknown';
+  return violations.violations.flatMap(({ evidence }) => evidence.map(({ sequence }) => sequence));
+}
+
+/** Draws 12 operations. Half of the writes get no answer, and some repeat a value. Most answers are correct. */
+function drawUnanswered(draw: (most: number) => number): string {
+  let values = 0;
+  let held = 0;
+  const words = Array.from({ length: 12 }, (_, at) => {
+    const from = at * 100;
+    const until = from + (draw(4) === 0 ? 160 : 50);
+    const anyValue = 1 + draw(Math.max(0, values - 1));
+    const seen = at > 6 && draw(3) === 0 ? anyValue : held;
+    const kind = draw(7);
+    if (kind === 0) return `1x${anyValue}>99@${from}-${until}`;
+    if (kind < 4) return `1r${seen === 0 ? '-' : seen}@${from}-${until}`;
+    const written = at > 6 && draw(3) === 0 ? anyValue : ++values;
+    const isAnswered = draw(1) === 0;
+    if (isAnswered || draw(3) > 0) held = written;
+    const what = kind < 6 && seen > 0 ? `c${seen}>${written}` : `w${written}`;
+    return `1${what}@${from}-${isAnswered ? until : ''}`;
+  });
+  return words.join(' ');
+}
 
 /** Generates 14 random operations with little concurrency. Most of their answers are correct for a register. */
 function drawLong(draw: (most: number) => number): readonly Access[] {
