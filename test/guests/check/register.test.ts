@@ -24,12 +24,12 @@ const label = (node: NodeId): string => `c${node}`;
  * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
  * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
  * is one that fails. "1m4>5" fails because the key is missing, "1e4" is a write that gets error 13, and "1n-" reads
- * null. An operation without an end position was never answered.
+ * null. "1f4" is a write that is refused. An operation without an end position was never answered.
  */
-function historyOf(text: string): readonly Access[] {
-  return text.split(' ').flatMap((word) => {
+function operationsOf(text: string): readonly HostedOperation[] {
+  return text.split(' ').map((word) => {
     const [, client, verb, value = '', , to, from, until] =
-      /^(\d)([wrcxmen])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
+      /^(\d)([wrcxmenf])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
     const place = Number(from);
     const requests: { readonly [verb: string]: MessageBody } = {
       w: { type: 'write', value: Number(value) },
@@ -43,21 +43,23 @@ function historyOf(text: string): readonly Access[] {
       x: { type: 'error', code: 22 },
       m: { type: 'error', code: 20 },
       e: { type: 'error', code: 13 },
+      f: { type: 'error', code: 11 },
       n: { type: 'read_ok', value: null },
     };
     const origin = { node: Number(client) as NodeId, incarnation: 1, sequence: place, atMs: place };
-    const operation: HostedOperation = {
+    return {
       client: Number(client) as NodeId,
       node: 0 as NodeId,
-      request: requests[{ x: 'c', m: 'c', e: 'w', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
+      request: requests[{ x: 'c', m: 'c', e: 'w', f: 'w', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
       isFinal: false,
       callOrigin: origin,
       callIndex: place,
       completion: until === '' ? null : { origin, index: Number(until), answer: answers[verb ?? ''] ?? {} },
     };
-    return accessOf(operation) ?? [];
   });
 }
+
+const historyOf = (text: string): readonly Access[] => operationsOf(text).flatMap((each) => accessOf(each) ?? []);
 
 describe('linearizable histories', () => {
   test.each([
@@ -221,12 +223,18 @@ describe('a checker that forgets the past after each answer', () => {
     expect(citedCalls('1w1@1- 2c1>2@3- 2r2@5-6 1w3@11-12 2r3@13-14 2x3>4@15-16')).toEqual([11, 15]);
   });
 
+  test('does not cite a write as unanswered that was read first, and refused later', () => {
+    // An operation that is wrong by itself is cited with its request and its answer.
+    expect(citedCalls('1w1@1-2 1r1@3-4 1f2@5-8 2r2@6-7')).toEqual([6, 6]);
+  });
+
   describe('after the old value of an unanswered compare-and-set is overwritten', () => {
     const past = '1w1@1-2 2c1>2@3- 1w3@5-6 2r3@7-8';
 
     test.each([
       ['proves that its new value cannot be read', '2r2@11-12', [1, 3, 5, 11]],
       ['leaves it out of other evidence', '2x3>4@9-10', [5, 9]],
+      ['is not hindered by a refused write of the old value', '1f1@9-10 2r2@11-12', [1, 3, 5, 11]],
       ['accepts a second write of the old value', '1w1@9-10 2r1@11-12', []],
       ['does not blame the program if it may have succeeded after that write', '1w1@9-10 2r2@11-12', 'unknown'],
     ])('%s', (_name, later, calls) => {
@@ -263,7 +271,7 @@ describe('a checker that forgets the past after each answer', () => {
 function citedCalls(text: string): readonly number[] | 'unknown' {
   const violations = new Violations(runOf('lin-kv').preset.configuration);
   const checker = new RegisterChecker(violations);
-  const events = historyOf(text).flatMap(({ operation }) => {
+  const events = operationsOf(text).flatMap((operation) => {
     const timeout = { origin: operation.callOrigin, index: operation.callIndex, answer: { type: 'error', code: 0 } };
     const completion = operation.completion ?? timeout;
     return [
