@@ -185,6 +185,8 @@ export const phaseStandings: { readonly [ballotPhase: string]: Span } = {
 export function decreeLabel(message: Message, ballotText: (ballot: Ballot) => string): MessageLabel {
   if (message.type === 'request') return namedLabel(message, message.value);
   if (message.type === 'token') return namedLabel(message, `${message.candidate}`);
+  if (message.type === 'start-query') return { ...namedLabel(message, ''), shortName: 'start?' };
+  if (message.type === 'decision-ack') return { ...namedLabel(message, ''), shortName: 'ack' };
   if ('proposal' in message) {
     const ballot = ballotText(message.proposal.ballot);
     return { ...namedLabel(message, message.proposal.value, `in ${ballot}`), ballot };

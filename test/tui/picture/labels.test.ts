@@ -2,8 +2,9 @@
 // @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
-import { nodeId } from '../../../src/paxos/ballot.js';
+import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import type { Message } from '../../../src/paxos/message.js';
+import { decreeLabel } from '../../../src/tui/picture/cards.js';
 import { labelText } from '../../../src/tui/picture/label-text.js';
 import type { MessageLabel } from '../../../src/tui/picture/model.js';
 import type { Route } from '../../../src/tui/picture/routes.js';
@@ -30,6 +31,8 @@ const shortVerbs: typeof plainVerbs = {
   'snapshot-request': 'snapshot?',
   'bootstrap-probe': 'probe',
   'bootstrap-empty': 'empty',
+  'start-query': 'start?',
+  'decision-ack': 'ack',
 };
 
 /** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut or left out. */
@@ -147,6 +150,8 @@ test.each<[MessageLabel, number, boolean, string, string]>([
   [{ ...promise, detail: 'Oppenheimer' }, 14, false, 'promise (Opp…)', ''],
   [{ ...promise, detail: 'Oppenheimer' }, 11, false, 'promise+vote', ''],
   [{ ...promise, detail: '', slots: [3, 4] }, 17, false, 'a3 promise (#3-4)', ''],
+  [decreeLabel({ type: 'start-query' }, String), 7, false, 'start?', ''],
+  [decreeLabel({ type: 'decision-ack', decree: decreeNumber(0) }, String), 7, false, 'ack', ''],
   [{ name: 'pre-vote yes', detail: '', look: 'plain' }, 9, true, 'pre-vote', 'yes'],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 19, false, 'AppendEntriesResponse', ''],
   [{ name: 'AppendEntriesResponse', detail: '', look: 'plain' }, 15, true, 'AppendEntries-', 'Response'],
