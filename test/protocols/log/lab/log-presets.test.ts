@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../../src/paxos/ballot.js';
 import type { Effect } from '../../../../src/paxos/effect.js';
+import { noOp } from '../../../../src/paxos/encoding/command.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { runPreset } from '../../../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../../../sim/judged.js';
@@ -80,8 +81,10 @@ describe('replicas that fail', () => {
     for (const show of await shows('skip-slot')) {
       const proposed = effectsOf(show, 'propose').map(({ node, effect }) => `${node} ${effect.decree}`);
       expect(proposed[0]).toBe('0 1');
-      expect(proposed).not.toContain('0 0');
-      expect(proposed.some((each) => each.endsWith(' 0'))).toBe(true);
+      // If the second command is late, replica 0 tries to fill the hole itself, and dies before it sends that proposal.
+      const filled = effectsOf(show, 'decide').find(({ effect }) => effect.decree === 0);
+      expect(leaders(show).slice(1)).toContain(filled?.node);
+      expect(filled?.effect.proposal.value).toBe(noOp);
       expect(show.ends).toEqual(['0 crashed']);
     }
   });
