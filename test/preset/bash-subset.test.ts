@@ -37,6 +37,10 @@ test.skipIf(lacks('bash 5'))(
   },
 );
 
+test.each(['a[n\\ + 1]=x', "a['1']=x", `SHOW \${a['1']}`])('the quoted index in %s gets a warning', (statement) => {
+  expect(ourReading(scriptAround([statement])).problemLines).toContain(2);
+});
+
 test.skipIf(lacks('bash 5')).each(['declare -i v; v=1+2', 'python3 clidriver.py 9 {a..a} &', 'sleep 1; kill -INT $!'])(
   'bash does something else with %s, and the comparison sees it',
   (statement) => {

@@ -277,7 +277,15 @@ class Parser {
     return { name, index, isAppend, value: { items } };
   }
 
-  #index = (): Word | null => (this.#take(/\[/y) === null ? null : this.#piecesUntil(']', false));
+  #index(): Word | null {
+    const start = this.#offset;
+    if (this.#take(/\[/y) === null) return null;
+    const index = this.#piecesUntil(']', false);
+    // Bash keeps backslashes and single quotes in an index, and its arithmetic then fails on them.
+    const text = this.#text.slice(start, this.#offset);
+    this.#require(!/[\\']/.test(text), text);
+    return index;
+  }
 
   #redirection(redirections: Redirection[]): boolean {
     const operator = this.#token(/(?:&>>?|\d*(?:>>|>&|>\||>|<<<|<<-?|<&|<))(?!\()/y);
