@@ -24,7 +24,9 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   const first = frame();
   if (!isBlocked(first)) return null;
   const rules = first.sorted.flatMap((record) => (record.kind === 'faults' ? record.settings.rules : []));
-  await wait(baseFlightMs + Math.max(0, ...rules.map(({ delayMaxMs }) => delayMaxMs)));
+  const flightMs = baseFlightMs + Math.max(0, ...rules.map(({ delayMaxMs }) => delayMaxMs));
+  // An accept that left before the fault still arrives, and its votes take a second flight.
+  await wait(2 * flightMs);
   const settled = frame();
   if (!isBlocked(settled)) return null;
   const blocked = requestsIn(settled);

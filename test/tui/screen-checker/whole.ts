@@ -11,6 +11,7 @@ const wholeKind = 'card: whole value';
 
 const valueWidthMax = 12;
 const commandWidthMax = 16;
+const pendingWords = ['killing', 'stopping', 'restarting', 'pausing', 'resuming'];
 
 type PictureFrame = Pick<Frame, 'rows' | 'sorted' | 'cardPlaces'>;
 
@@ -27,8 +28,9 @@ function decreeFigures({ rows, sorted, cardPlaces }: PictureFrame): readonly Fig
   if (value === undefined || columnsOf(value).length > valueWidthMax) return [];
   return [...(cardPlaces ?? [])].map(([node, place]) => {
     const card = cardAt(rows, place).join('\n');
-    // A request's word, such as "restarting…", comes before all else for a moment.
-    const isShown = card.includes(value) || /ing…/.test(card) || isTickedInTitle(rows, place, value);
+    // A request's word, such as "restarting…", comes before all else for a moment. A cell cuts it.
+    const isPending = /ing…/.test(card) || pendingWords.some((word) => isCutIn(card, word, [value]));
+    const isShown = card.includes(value) || isPending || isTickedInTitle(rows, place, value);
     const vote = /voted .*/.exec(card)?.[0] ?? '';
     const isWhole = decisions.has(node) ? isShown : !isCutIn(vote, value, textsIn(sorted));
     return rule(wholeKind, card, isWhole, value);
