@@ -15,7 +15,7 @@ import { factsOf, feedAt, feedOf, framedScreenOf, headerRows, presetPlace, state
 describe.each(['run', 'run2', 'run3', 'replicas', 'multicast'])('%s at 80x24', (name) => {
   test('has three lines of the log under the same picture, whatever notice takes the place of the "Try"', async () => {
     const feed = await feedAt(name, 12_000);
-    const tryPlan = { fits: () => true, things: [{ text: 'Propose', isDone: () => false }] };
+    const tryPlan = { fits: () => true, things: [{ text: () => 'Propose.', isDone: () => false }] };
     const tries = updateTries(null, [{ name, tryPlan }], feed.cluster, 0);
     const state = stateAt(80, 24, { nodeView: 'picture', tries });
     const screens = [0, 3, 12, 25].map((words) => {

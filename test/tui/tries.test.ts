@@ -1,308 +1,176 @@
-/** The things to try of the presets, followed word for word by keys in a simulated cluster. */
+/** The things to try of the presets, followed by keys in a simulated cluster. try-users.test.ts has random users. */
 // @module-tag slow
-import { stripVTControlCharacters } from 'node:util';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
-import { createMachine } from '../../src/protocols/machines.js';
-import { createSimulatedSession } from '../../src/sim/simulated-session.js';
-import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { currentLayout, footerRowsFor } from '../../src/tui/panes/layout.js';
-import { selectionOf } from '../../src/tui/state/selected-message.js';
-import { type ClusterView, isAlive, type NodeView } from '../../src/views/trace/node-view.js';
-import { nodeOf, nodesOf } from '../../src/tui/state/facts.js';
-import { initialState } from '../../src/tui/state/state.js';
-import { tryLineOf, tryTextOf } from '../../src/tui/state/tries.js';
-import { Store } from '../../src/tui/store.js';
+import { isAlive } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
-import { footerRows, presetPlace, presetWith, widthOf } from './scene.js';
+import { deedsOf, obey, obeyAll, openRun, type User } from './try-user.js';
 
-const entries = presetsWithTries.map((preset) => ({
-  ...{ section: 'Run' as const, group: '', title: '', teaches: [], target: presetPlace(preset.name) },
-  ...preset,
-}));
-
-async function openRun(name: string, seed = 1, mayControl = true, set: readonly string[] = []) {
-  const preset = { ...(await presetWith(name, set)), seed };
-  const store = new Store({
-    initialState: initialState({ entries, columns: 80, rows: 24, nowMs: 0 }),
-    now: () => 0,
-    runCommand: (command) => void (command.type === 'request' && session.request(command.request)),
-    paint: () => {},
-  });
-  onTestFinished(() => store.close());
-  const feed = new RecordFeed(
-    store.onRecordsFolded,
-    (error) => expect.fail(String(error)),
-    feedOptionsByKind.simulated,
-  );
-  store.showRun(feed, { kind: 'live', mayControl, ownsProcesses: true, endReason: null });
-  let nowMs = 0;
-  let wakeUp: { readonly atMs: number; readonly call: () => void } | null = null;
-  const after = (ms: number, call: () => void): (() => void) => {
-    wakeUp = { atMs: nowMs + Math.max(1, ms), call };
-    return () => {
-      wakeUp = null;
-    };
-  };
-  const wallClock = { nowMs: () => nowMs, after };
-  const session = createSimulatedSession({
-    preset,
-    seed,
-    createMachine,
-    wallClock,
-    isRunning: true,
-  });
-  session.subscribe((records) => {
-    feed.addRecords(records);
-  });
-  store.dispatch({ type: 'opened' });
-  const press = (...names: readonly string[]): void => {
-    for (const name of names) store.handleKeyPresses([{ type: 'key', name, text: name.length === 1 ? name : null }]);
-  };
-  const footer = (): readonly string[] =>
-    footerRows(store.state, store.facts).map((row) => stripVTControlCharacters(row));
-  const hand = {
-    store,
-    press,
-    footer,
-    type: (key: string, text: string): void => press(key, ...text, 'enter'),
-    async wait(ms = 40_000): Promise<void> {
-      for (const endMs = nowMs + ms; wakeUp !== null && wakeUp.atMs < endMs; ) {
-        const { atMs, call } = wakeUp;
-        [nowMs, wakeUp] = [atMs, null];
-        call();
-      }
-      do await new Promise(setImmediate);
-      while (feed.timeline.total < feed.receivedCount);
-      store.refreshScreen();
-    },
-    /** Presses the key until the condition holds. */
-    async pressUntil(key: string, holds: (cluster: ClusterView) => boolean): Promise<void> {
-      for (let presses = 0; presses < 40 && !holds(feed.cluster); presses++) {
-        press(key);
-        await hand.wait(0);
-      }
-      expect(holds(feed.cluster)).toBe(true);
-    },
-    selectAccept: (key: string, receiver: string): Promise<void> =>
-      hand.pressUntil(key, () =>
-        new RegExp(` to ${receiver}: accept `).test(selectionOf(store.state, store.facts).message?.text ?? ''),
-      ),
-    /** Presses Down, and then Up, until the node is selected. */
-    select(label: string): void {
-      const isNamed = (): boolean => nodeOf(store.facts, store.state.selected)?.label === label;
-      for (let presses = 0; presses < 60 && !isNamed(); presses++) press(presses < 20 ? 'down' : 'up');
-      expect(isNamed()).toBe(true);
-    },
-    kill(label: string): void {
-      hand.select(label);
-      press('X');
-    },
-    leader: (): string => feed.cluster.nodes.get(feed.cluster.leader ?? expect.fail('no leader'))?.label ?? '',
-  };
-  // A preset with planned faults is watched from its start.
-  await hand.wait(preset.events.length > 0 ? 0 : undefined);
-  return hand;
+/**
+ * Plays moves that are separated by semicolons. A move is written as a row would ask for it. "p TEXT" proposes, "obey"
+ * does what the row says, "wait" lets the cluster run, and "key NAME" presses a key.
+ */
+async function play(user: User, moves: string): Promise<void> {
+  for (const move of moves.split('; ').filter((each) => each !== '')) {
+    const [word, ...rest] = move.split(' ');
+    if (word === 'p') await user.type('p', rest.join(' '));
+    else if (word === 'key') await user.press(...rest);
+    else if (word === 'obey') for (let times = Number(rest[0] ?? 1); times > 0; times--) await obey(user);
+    else if (word === 'wait') await user.wait();
+    else await (deedsOf(move)[0] ?? expect.fail(`no deed in "${move}"`)).run(user);
+  }
 }
 
-type Hand = Awaited<ReturnType<typeof openRun>>;
-type Deed = (hand: Hand) => unknown;
+async function played(name: string, moves: string): Promise<User> {
+  const user = await openRun(name);
+  await play(user, moves);
+  return user;
+}
 
-const all =
-  (...deeds: readonly Deed[]): Deed =>
-  async (hand) => {
-    for (const deed of deeds) {
-      await deed(hand);
-      await hand.wait(0);
-    }
-  };
-const keys =
-  (...names: readonly string[]): Deed =>
-  (hand) =>
-    hand.press(...names);
-const propose =
-  (value: string): Deed =>
-  (hand) =>
-    hand.type('p', value);
-const command =
-  (text: string): Deed =>
-  (hand) =>
-    hand.type(':', text);
-const kill =
-  (label: string): Deed =>
-  (hand) =>
-    hand.kill(label);
-const wait: Deed = (hand) => hand.wait();
-const stepUntil =
-  (holds: (node: NodeView) => boolean): Deed =>
-  (hand) =>
-    hand.pressUntil('right', ({ nodes }) => [...nodes.values()].some(holds));
-const stepToPhase2 = stepUntil(({ ballotPhase }) => ballotPhase === 'accepting');
-const accept =
-  (key: string, receiver: string): Deed =>
-  (hand) =>
-    hand.selectAccept(key, receiver);
-const killLeader: Deed = (hand) => hand.kill(hand.leader());
+const indexOf = ({ store }: User): number | undefined => store.state.tries?.index;
 
-/** For each thing to try: a part of its text, what that says to do, and something similar that must not count. */
-const deeds: { readonly [preset: string]: readonly (readonly [text: string, right: Deed, wrong: Deed])[] } = {
-  run: [
-    ['Propose a value (p)', propose('7'), keys('d')],
-    ['Go Down to a1, kill it (X), and propose (p)', all(kill('a1'), propose('8')), all(kill('l2'), propose('8'))],
-    ['Restart a1 (r)', keys('r'), all(kill('l2'), keys('r'))],
-    [
-      '(Z), propose (p), and step (Right) until a1 has voted',
-      all(
-        keys('Z'),
-        propose('9'),
-        stepUntil((node) => node.acceptedProposal !== null),
-      ),
-      propose('9'),
-    ],
-    ['Kill a1 (X), restart it (r), and go on (Z)', all(keys('X'), keys('r'), keys('Z')), keys('Z')],
-  ],
-  run2: [
-    ['open a decree (d)', keys('d'), kill('p0')],
-    [
-      '(Z), propose tea (p), and step (Right) until phase 2',
-      all(keys('Z'), propose('tea'), stepToPhase2),
-      propose('tea'),
-    ],
-    [
-      'Down to the accept for a3, and deliver it (Enter)',
-      all(accept('down', 'a3'), keys('enter')),
-      all(accept('down', 'a4'), keys('enter')),
-    ],
-    ['(Backspace, twice)', all(keys('backspace'), keys('backspace')), keys('backspace')],
-    ['proposer (X). Then go Down to a5, and kill it', all(keys('X'), kill('a5')), kill('a5')],
-    ['Propose milk (p), and go on (Z)', all(propose('milk'), keys('Z'), wait), keys('Z')],
-    ['(L 30), open a decree (d)', all((hand) => hand.type('L', '30'), keys('d'), wait, wait), keys('d')],
-  ],
-  run3: [
-    ['Go Down to a1, kill it (X), and propose (p)', all(kill('a1'), propose('7')), all(kill('a2'), propose('7'))],
-    ['Select a2, kill it too (X), and propose (p)', all(kill('a2'), propose('8')), propose('8')],
-    ['Restart a2 (r)', keys('r'), all(kill('l4'), keys('r'))],
-    [
-      '(Z), propose (p), and step (Right) until p0 is in phase 2',
-      all(keys('Z'), propose('9'), stepToPhase2),
-      all(keys('Z'), propose('9')),
-    ],
-    [
-      'Up to the accept for a2, drop it (Backspace), and step (Right)',
-      all(accept('up', 'a2'), keys('backspace'), keys('right')),
-      keys('right'),
-    ],
-    ['Go on (Z)', keys('Z'), keys('right')],
-  ],
-  multicast: [
-    ['Propose (p)', propose('tea'), all(kill('l1'), propose('tea'))],
-    [
-      'Select the LEADER (Up, Down), kill it (X)',
-      killLeader,
-      (hand) => hand.kill(hand.leader() === 'p1' ? 'p2' : 'p1'),
-    ],
-    ['Go Down to l2, kill it (X), and propose (p)', all(kill('l2'), propose('milk')), kill('l2')],
-    ['Restart l2 (r)', keys('r'), all(kill('l1'), keys('r'))],
-  ],
+/** For each thing to try, something similar that must not count. */
+const otherDeeds: { readonly [preset: string]: readonly string[] } = {
+  run: ['key d', 'kill l2 (X); p 8', 'kill l2 (X); key r', 'p 9', 'key Z'],
+  run2: ['kill p0 (X)', 'p tea', 'drop the accept for a4', 'key backspace', 'kill a3 (X)', 'key Z', 'key d'],
+  run3: ['kill l4 (X); p 7', 'p 8', 'kill l4 (X); key r', 'key Z; p 9', 'key right', 'key right'],
+  multicast: ['kill l1 (X); p tea', 'kill p1 (X)', 'kill l2 (X)', 'kill l1 (X); key r'],
   replicas: [
-    [
-      '"put B 1" (p). When it is answered, propose "get B"',
-      all(propose('put B 1'), wait, propose('get B')),
-      propose('get B'),
-    ],
-    [
-      'Select the LEADER (Up, Down), kill it (X)',
-      killLeader,
-      (hand) => hand.kill(hand.leader() === 'r2' ? 'r1' : 'r2'),
-    ],
-    ['"put B 2" (p)', propose('put B 2'), propose('put C 2')],
-    ['Restart the old leader (r)', keys('r'), all(kill('c3'), keys('r'))],
-    [
-      '(Z), propose "put B 3" (p), step (Right) until accepts wait',
-      all(keys('Z'), propose('put B 3'), (hand) =>
-        hand.pressUntil(
-          'right',
-          ({ typedCommand }) => typedCommand?.operation === 'put B 3' && typedCommand.slot !== null,
-        ),
-      ),
-      propose('put B 3'),
-    ],
-    [
-      '(Up, Down), and deliver it (Enter)',
-      all(keys('g'), accept('down', 'r.'), keys('enter')),
-      all(keys('g'), accept('down', 'r.'), keys('backspace')),
-    ],
-    ['(Backspace), and kill the LEADER (X)', all(keys('backspace'), keys('X')), keys('X')],
-    ['Go on (Z)', keys('Z'), keys('r')],
+    ...['p get B', 'kill r2 (X)', 'key H; p put C 2', 'kill c3 (X); key r'],
+    ...['p put B 3', 'drop the accept for r0', 'kill the LEADER (X)', 'key r'],
   ],
-  'slow-followers': [
-    ['Watch c3', wait, keys('Z')],
-    ['Propose "put B 1" (p)', propose('put B 1'), all(command('slow-disk r1 0'), propose('put B 1'))],
-    [
-      '":slow-disk r1 0", and propose "put B 2" (p)',
-      all(command('slow-disk r1 0'), propose('put B 2')),
-      propose('put B 2'),
-    ],
-    [
-      'Go Down to r1, kill it (X), propose "put B 3" (p)',
-      all(kill('r1'), propose('put B 3')),
-      all(kill('r2'), propose('put B 3')),
-    ],
-  ],
+  'slow-followers': ['key Z', 'type ":slow-disk r1 0"; p put B 1', 'p put B 2', 'kill r2 (X); p put B 3'],
 };
 
-describe.each(presetsWithTries)('$name', ({ name, tryPlan: { things } }) => {
-  const steps = deeds[name] ?? [];
-  const follow = async (count: number, seed: number): Promise<Hand> => {
-    const hand = await openRun(name, seed);
-    for (const [index, [, right]] of steps.slice(0, count).entries()) {
-      expect(hand.store.state.tries?.index).toBe(index);
-      const thing = things[index] ?? expect.fail('no thing');
-      expect(hand.store.state.tries?.isResultDue, thing.text).toBe(thing.result !== undefined);
-      await all(right, wait)(hand);
-      expect(hand.store.state.tries?.tickedText).toBe(tryTextOf(thing));
+describe.each(presetsWithTries)('$name', ({ name, thingsToTry, tryPlan: { things } }) => {
+  test.each(testSeeds([2]))('taking every suggestion ticks one line after the other (seed %i)', async (seed) => {
+    const user = await openRun(name, { seed });
+    for (const index of things.keys()) {
+      expect(user.row()).toMatch(new RegExp(`^Try ${index + 1}/${things.length} (?!First)`));
+      if (index < 3) expect(user.row().slice('Try 1/8 '.length)).toBe(thingsToTry[index]);
+      user.store.dispatch({ type: 'tick', nowMs: (index + 1) * 10_000 });
+      expect(user.footer()[0]).toContain(`${user.row()}  `);
+      expect(user.footer()[0]).toContain('J skip');
+      await obey(user);
     }
-    expect(hand.store.state.tries?.index).toBe(count);
-    return hand;
-  };
-
-  test('each text fits its line at 80 columns, and says what this test does', () => {
-    expect(things.map(({ text }) => text)).toEqual(steps.map(([text]) => expect.stringContaining(text)));
-    expect(things.filter((thing) => widthOf(` Try 1/9 ${tryTextOf(thing)}`) > 80)).toEqual([]);
+    expect(user.row()).toBe('✓ Done. Go on by yourself: B has more faults.');
+    expect(user.store.facts.verdict.state).toBe('holds');
   });
 
-  test.each(testSeeds([2]))('following them ticks one after the other (seed %i)', async (seed) => {
-    const { store } = await follow(steps.length, seed);
-    expect(store.facts.verdict.state).toBe('holds');
+  test.each([...things.keys()])('something else does not tick number %i', async (index) => {
+    const user = await played(name, `obey ${index}; ${otherDeeds[name]?.[index] ?? expect.fail('no deed')}; wait`);
+    expect(indexOf(user)).toBeLessThanOrEqual(index);
   });
 
-  const promising = [...things.keys()].filter(
-    (index) => !['nothing is decided', undefined].includes(things[index]?.result?.text),
-  );
-  const killServers: Deed = (hand) => {
-    const servers = nodesOf(hand.store.facts).filter(({ roles }) => !roles.includes('client'));
-    for (const { label } of servers.filter(isAlive)) hand.kill(label);
-  };
-
-  test.each(promising)('number %i states no result without a quorum, or without a network', async (index) => {
-    for (const fault of [killServers, (hand: Hand) => hand.type('L', '100')]) {
-      const hand = await follow(index, 1);
-      await all(fault)(hand);
-      const afterTick = tryLineOf(hand.store.state.tries ?? expect.fail('no line'), Infinity);
-      expect(afterTick.text).toBe(`${things[index]?.text}.`);
-    }
+  test.each([...things.keys()])('number %i states no result without servers or without a network', async (index) => {
+    const cut = await played(name, `obey ${index}; (L 100)`);
+    expect(cut.row()).toMatch(/^Try \S+ First end the faults \(H\)\.$/);
+    const user = await played(name, `obey ${index}`);
+    for (const node of user.cluster.nodes.values())
+      if (isAlive(node) && !node.roles.includes('client')) await user.pressAt(node.label, 'X');
+    expect(user.row()).toMatch(/ First restart \w+ \(r\)\.$|nothing is decided|its disk keeps/);
   });
 
-  test.each([...steps.keys()])('something else does not tick number %i', async (index) => {
-    const hand = await follow(index, 1);
-    await all(steps[index]?.[2] ?? expect.fail('no step'), wait)(hand);
-    expect(hand.store.state.tries?.index).toBeLessThanOrEqual(index);
+  test.each([...things.keys()])('obeying leads on after a skip to number %i', async (index) => {
+    const user = await played(name, `key${' J'.repeat(index)}`);
+    expect(user.row()).toMatch(new RegExp(`^Try ${index + 1}/`));
+    expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
+  });
+});
+
+describe('the row follows its user', () => {
+  const toPhase2 = 'step (Right) until';
+
+  test.each([
+    // Any value or node counts, and later lines name what fits.
+    ['replicas', 'p put name bob', 'Try 1/8 When it is answered, propose "get name" (p).'],
+    ['replicas', 'p put "my key" 1', `Try 1/8 When it is answered, propose 'get "my key"' (p).`],
+    ['replicas', 'p put name bob; wait; p get name; wait', 'Try 2/8 Select the LEADER'],
+    ['replicas', 'p put name bob; wait; p get other; wait', 'Try 1/8 Propose "put B 1"'],
+    ['replicas', 'obey 2; p put B 7; wait', 'Try 4/8 Restart r0 (r)'],
+    ['replicas', `obey 4; key Z; p put 町 東京; ${toPhase2}; obey 2`, 'finds "put 町 東京"; it survives.'],
+    ['run', 'obey; kill p0 (X); p 8; wait', 'Try 3/5 Restart p0 (r): the value that waits is decided.'],
+    ['run3', 'kill a3 (X)', 'Try 1/6 With a3 dead, propose (p): two votes suffice.'],
+    ['run3', 'kill a3 (X); p 7; wait', 'Try 2/6 Select a1, kill it (X), and propose (p): nothing is decided.'],
+    ['run3', 'kill a3 (X); p 7; wait; obey', 'Try 3/6 Restart a1 (r)'],
+    ['run3', 'obey 2; restart a1 (r); wait; obey', 'Try 5/6 Select the accept for a1, drop it'],
+    ['multicast', 'obey 2; kill l1 (X)', 'Try 3/4 With l1 dead, propose (p): only l2 learns.'],
+    ['multicast', 'obey 2; kill l1 (X); p tea; wait', 'Try 4/4 Restart l1 (r)'],
+    ['run2', 'obey 2; deliver the accept for a3', 'Try 4/7 Drop the accepts for a4 and a5 (Backspace, twice).'],
+    ['run2', 'obey 2; deliver the accept for a3; obey', 'Try 5/7 Kill the proposer p0 (X), and kill the acceptor a4'],
+    [
+      'run2',
+      `obey; key Z; p milk; ${toPhase2}; obey 3`,
+      'Try 6/7 Propose tea (p), and go on (Z): proposers must adopt milk.',
+    ],
+    ['run2', `obey; key Z; p ${'x'.repeat(90)}; ${toPhase2}; obey 3`, 'go on (Z): proposers must adopt xxxxxxxxxx….'],
+    [
+      'slow-followers',
+      'obey 2; type ":slow-disk r2 0"; p put k v; wait',
+      'Kill r2 (X), and propose "put B 3" (p): it waits for r1.',
+    ],
+    // An earlier kill counts while its effect lasts. An earlier proposal does not.
+    ['multicast', 'kill the LEADER (X); p tea; wait', 'Try 3/4 Select l2'],
+    ['replicas', 'kill the LEADER (X); wait; obey', 'Try 3/8 Propose "put B 2"'],
+    ['replicas', 'kill the LEADER (X); wait; key r; obey', 'Try 2/8 Select the LEADER'],
+    ['run', 'kill a1 (X); key J', 'Try 2/5 With a1 dead, propose (p)'],
+    ['run', 'kill a1 (X); p 7; wait; key J; wait', 'Try 2/5 With a1 dead, propose (p)'],
+    ['run2', 'kill a4 (X); obey 4', 'Try 5/7 Kill the proposer p0 (X).'],
+    // The row names the one step that leads on.
+    ['multicast', 'obey; kill p1 (X)', 'Try 2/4 First restart p1 (r).'],
+    ['replicas', 'obey; kill r2 (X)', 'Try 2/8 First restart r2 (r).'],
+    ['run3', 'kill a2 (X); kill a3 (X)', 'Try 1/6 First restart a3 (r).'],
+    ['run3', 'obey; key H', 'Try 2/6 First kill a1 (X).'],
+    ['run3', 'obey 2; key H; wait; obey', 'Try 5/6 Drop the accepts for a1 and a2 (Backspace), and step (Right).'],
+    ['run3', 'key Z', 'Try 1/6 First go on (Z).'],
+    ['run3', 'resume a2 (z)', 'Try 1/6 First resume a2 (z).'],
+    ['run3', 'obey 3; key Z', 'Try 4/6 Propose (p), and step (Right) until'],
+    ['run2', 'obey 4; kill a5 (X)', 'Try 5/7 First restart a5 (r).'],
+    ['run2', 'obey 5; key H', 'Try 6/7 First kill the proposer p0 (X).'],
+  ])('%s, after %s', async (name, moves, row) => {
+    const user = await played(name, moves);
+    expect(user.row()).toContain(row);
+    expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
+  });
+
+  test("a read of the preset's own key is not the user's put and get", async () => {
+    const user = await openRun('replicas', { isEarly: true });
+    while (user.cluster.requests.answered === 0) await user.wait(100);
+    await play(user, 'p get A; wait');
+    expect(user.cluster.typedCommand?.answer).toMatch(/^\d+$/);
+    expect(indexOf(user)).toBe(0);
+  });
+
+  test('a wiped disk leads to a new run', async () => {
+    const user = await played('run3', 'kill a1 (X); key R y; wait');
+    expect(user.row()).toBe('Try 1/6 First start the run again (S): a1 has lost its disk.');
+  });
+
+  test.each([
+    [
+      'run3',
+      'key down X; p tea; wait; key down X; p milk; wait; key r; wait; key l 1 0 0 enter; p coffee; wait; key o H; wait; ' +
+        'key o f m i l k enter esc 0',
+      'Try 4/6 Pause (Z)',
+    ],
+    ['replicas', 'key X; wait; p put B 1; wait', 'Try 1/8 When it is answered'],
+    ['replicas', 'key X; wait; p put B 1; wait; key r; wait', 'Try 1/8 When it is answered'],
+  ])('after getting-started in %s, obeying reaches Done', async (name, moves, row) => {
+    const user = await played(name, moves);
+    expect(user.row()).toContain(row);
+    expect((await obeyAll(user)).join('\n')).not.toMatch(/Missed|First/);
   });
 });
 
 test.each([
   ['run', 'nodes.acceptors=3', [0]],
   ['run', 'nodes.learners=3', [0, 1, 2, 3, 4]],
+  ['run', 'storage=memory', [0]],
+  ['run2', 'storage=memory', [0, 1, 2, 3, 4, 5, 6]],
+  ['run3', 'storage=memory', [0, 3, 4, 5]],
+  ['multicast', 'storage=memory', [0, 1, 2, 3]],
+  ['replicas', 'storage=memory', [0, 1, 2]],
   ['run2', 'nodes.proposers=1', [6]],
   ['run2', 'nodes.proposers=2 nodes.acceptors=4', [0, 6]],
   ['run3', 'nodes.acceptors=5', []],
@@ -318,42 +186,31 @@ test.each([
   ['replicas', 'nodes.replicas=2', [0]],
   ['replicas', 'nodes.replicas=5', [0, 1, 3]],
 ])('%s with %s offers only %j, and these work', async (name, set, numbers) => {
-  const hand = await openRun(name, 2, true, set.split(' '));
+  const user = await openRun(name, { seed: 2, set: set.split(' ') });
   const { things = [] } = presetsWithTries.find((each) => each.name === name)?.tryPlan ?? {};
-  expect((hand.store.state.tries?.things ?? []).map((thing) => things.indexOf(thing))).toEqual(numbers);
-  for (const number of numbers) await all(deeds[name]?.[number]?.[1] ?? expect.fail('no step'), wait)(hand);
-  expect(hand.store.state.tries?.index ?? 0).toBe(numbers.length);
+  expect((user.store.state.tries?.things ?? []).map((thing) => things.indexOf(thing))).toEqual(numbers);
+  if (numbers.length > 0) expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
 });
 
 describe('the line', () => {
   test('shows its tick, and then the next thing', async () => {
-    const hand = await openRun('run');
-    expect(hand.footer()[0]).toMatch(/^ Try 1\/\d Propose a value .* J skip {2}T hide$/);
-    await all(propose('7'), wait)(hand);
-    expect(hand.footer()[0]).toMatch(/^ {3}✓ 1\/\d Propose a value/);
-    hand.store.dispatch({ type: 'tick', nowMs: 3_000 });
-    expect(hand.footer()[0]).toMatch(/^ Try 2\/\d Go Down to a1/);
-    hand.press('J');
-    expect(hand.footer()[0]).toMatch(/^ Try 3\/\d Restart a1/);
+    const user = await openRun('run');
+    expect(user.footer()[0]).toMatch(/^ Try 1\/\d Propose a value .* J skip {2}T hide$/);
+    await play(user, 'p 7; wait');
+    expect(user.footer()[0]).toMatch(/^ {3}✓ 1\/\d Propose a value/);
+    user.store.dispatch({ type: 'tick', nowMs: 3_000 });
+    expect(user.footer()[0]).toMatch(/^ Try 2\/\d Select a1.* J skip$/);
+    await user.press('J');
+    expect(user.footer()[0]).toMatch(/^ Try 3\/\d /);
   });
 
-  test.each([
-    ['replicas', ['J', 'J'], 'r1', 'r2', 'two of three replicas are enough'],
-    ['run3', [], 'a1', 'a2', 'two votes suffice'],
-  ])('of %s states its result only while a majority is up', async (name, skips, first, second, result) => {
-    const hand = await openRun(name);
-    await all(keys(...skips), kill(first))(hand);
-    expect(hand.footer()[0]).toContain(result);
-    await all(kill(second), propose('put B 2'), wait)(hand);
-    expect(hand.footer()[0]).toMatch(/^ Try .* \(p\)\. /);
-    await all(keys('r'))(hand);
-    expect(hand.footer()[0]).toContain(result);
-  });
-
-  test('does not say that nothing is decided while a majority would be left', async () => {
-    const hand = await openRun('run3');
-    hand.press('J');
-    expect(hand.footer()[0]).toContain('Select a2, kill it too (X), and propose (p).');
+  test('stands still while the cluster works on its deed', async () => {
+    const user = await played('run3', 'obey 2; key r');
+    const row = user.row();
+    while (indexOf(user) === 2) {
+      expect(user.row()).toBe(row);
+      await user.wait(50);
+    }
   });
 
   test('is hidden by T, and neither that nor a prompt moves the picture', async () => {
@@ -366,33 +223,39 @@ describe('the line', () => {
       ['p', 3],
       ['esc', 2],
     ] as const) {
-      press(key);
+      await press(key);
       expect([footer().length, footerRowsFor(store.state), picture()]).toEqual([rows, rows, before]);
     }
   });
 
   test('stands above the keys of the pause, which fit 80 columns', async () => {
-    const hand = await openRun('run3');
-    expect(hand.footer()[1]).toMatch(/X kill p0 .* ↑↓ select .* Z pause .* help$/);
-    await all(keys('Z'), propose('9'), stepToPhase2)(hand);
-    expect(hand.footer()[1]).toMatch(/l loss {2}↑↓ select {2}→ step {2}Z go .* help$/);
-    await hand.selectAccept('down', 'a2');
-    expect(hand.footer()[1]).toMatch(
+    const user = await openRun('run3');
+    expect(user.footer()[1]).toMatch(/X kill p0 .* ↑↓ select .* Z pause .* help$/);
+    await play(user, 'key Z; p 9');
+    while (![...user.cluster.nodes.values()].some(({ ballotPhase }) => ballotPhase === 'accepting'))
+      await user.press('right');
+    expect(user.footer()[1]).toMatch(/l loss {2}↑↓ select {2}→ step {2}Z go .* help$/);
+    await user.press('down');
+    expect(user.footer()[1]).toMatch(
       /^ p propose {2}X kill p0 {2}l loss {2}Enter deliver {2}⌫ drop {2}→ step {2}Z go +\? help$/,
     );
   });
 
-  test('says when the user has stepped too far, and offers the experiment again', async () => {
-    const hand = await openRun('run2');
-    await all(keys('J', 'Z'), propose('tea'), stepToPhase2, keys('right'))(hand);
-    expect(hand.footer()[0]).toMatch(/^ Missed .* Go on \(Z\)/);
-    await all(keys('Z'), wait)(hand);
-    expect(hand.footer()[0]).toMatch(/^ Try 2\/\d Pause \(Z\), propose tea/);
-    await all(keys('Z'), propose('tea'), stepToPhase2)(hand);
-    expect(hand.store.state.tries).toMatchObject({ index: 2, isMissed: false });
+  test.each([
+    ['run2', 'obey 2; key right', 'Try 2/7 Pause (Z), propose tea'],
+    ['run3', 'obey 4; key right', 'Try 4/6 Pause (Z)'],
+    ['replicas', 'obey 5; key right', 'Try 5/8 Pause (Z)'],
+  ])('says in %s when the user has stepped too far, and offers the experiment again', async (name, moves, again) => {
+    const user = await played(name, moves);
+    expect(user.footer()[0]).toMatch(/^ Missed That moment has passed\. To try again, go on \(Z\)\. +J skip/);
+    await user.press('Z');
+    expect(user.row()).toMatch(/^Missed .* wait for the/);
+    await user.wait();
+    expect(user.row()).toContain(again);
+    expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
   });
 
   test('is not shown to somebody who can only watch', async () => {
-    expect((await openRun('run', 1, false)).footer().join()).not.toContain('Try');
+    expect((await openRun('run', { mayControl: false })).footer().join()).not.toContain('Try');
   });
 });

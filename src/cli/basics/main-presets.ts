@@ -1,10 +1,34 @@
 /** The five presets with which the home screen and the help begin, and the things to try in these and others. */
-import type { Proposal } from '../../paxos/ballot.js';
 import { isScripted, type Preset } from '../../schema/preset.js';
-import { type TryPlan, type TryStart, typedKeyOf } from '../../tui/state/tries.js';
-import { type ClusterView, hasLostVote, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import type { TryPlan } from '../../tui/state/tries.js';
+import { quotedUnlessNumber } from '../../views/words/words.js';
+import * as decrees from './decree-tries.js';
+import * as slots from './slot-tries.js';
+import {
+  acceptsOf,
+  deadOf,
+  deliveryLine,
+  stepToDrop,
+  hasTyped,
+  hasVotes,
+  lineNaming,
+  lineOf,
+  listed,
+  pausedLine,
+  proposalWithout,
+  restartedOf,
+  runningOf,
+  stepToDeliver,
+  stepToRun,
+  stepToUse,
+} from './try-steps.js';
 
-type MainPreset = { readonly name: string; readonly summary: string; readonly tryPlan: TryPlan };
+type TriedPreset = {
+  readonly name: string;
+  /** For the home screen: the first three lines, as they read for a user who takes every suggestion. */
+  readonly thingsToTry: readonly string[];
+  readonly tryPlan: TryPlan;
+};
 
 type Fit = (preset: Preset) => boolean;
 
@@ -37,45 +61,56 @@ const mayHandleAccepts =
   (preset) =>
     fits(preset) && preset.rules.length === 0;
 
-export const mainPresets: readonly MainPreset[] = [
+/** Without a disk, a restarted acceptor or replica may not vote again. */
+const mayRestartVoters =
+  (fits: Fit): Fit =>
+  (preset) =>
+    fits(preset) && preset.storage !== 'memory';
+
+const mayOrphanVote = mayHandleAccepts(mayRestartVoters(isStoreOfThree));
+
+export const mainPresets: readonly (TriedPreset & { readonly summary: string })[] = [
   {
     name: 'run',
     summary: 'the smallest cluster',
+    thingsToTry: [
+      'Propose a value (p), and watch both phases.',
+      'Select a1, kill it (X), and propose (p): nothing is decided.',
+      'Restart a1 (r): the value that waits is decided.',
+    ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
-        { text: 'Propose a value (p), and watch both phases', isDone: isNewValueSettled },
         {
-          text: 'Go Down to a1, kill it (X), and propose (p)',
-          result: { text: 'nothing is decided', isDue: () => true },
-          fits: isA1Alone,
-          isDone: (now, start) => isDown(now, 'a1') && isNewValueIn('preparing', now, start),
+          text: () => 'Propose a value (p), and watch both phases.',
+          needs: stepToRun,
+          isDone: decrees.isNewValueSettled,
+        },
+        { ...decrees.blockValue, fits: mayRestartVoters(isA1Alone) },
+        { ...decrees.unblockValue, fits: mayRestartVoters(isA1Alone) },
+        {
+          text: (now, start) => pausedLine(now, decrees.proposalOf('', now, start), 'until a1 has voted'),
+          fits: mayRestartVoters(isA1Alone),
+          needs: (now, start) => stepToUse(now, start) ?? decrees.stepToNewValue(now, start),
+          isDone: (now, start) => now.isPaused && decrees.isNewValueWaiting(now, start) && hasVotes(now),
         },
         {
-          text: 'Restart a1 (r)',
-          result: {
-            text: 'the value that waits is decided',
-            isDue: (now) => now.typedValue !== null && lacksAtMost(now, ['a1']),
+          text(now, start) {
+            const isRestarted = restartedOf('acceptor', now, start).length > 0;
+            const crash =
+              deadOf('acceptor', now, start).length > 0 ? ['restart a1 (r)'] : ['kill a1 (X)', 'restart (r)'];
+            const isUp = runningOf('acceptor', now).length > 0;
+            return lineOf(
+              [...(isRestarted && isUp ? [] : crash), now.isPaused && 'go on (Z)'],
+              'its disk keeps the vote',
+            );
           },
-          fits: isA1Alone,
-          isDone: (now) => isRestarted(now, 'a1') && isValueSettled(now),
-        },
-        {
-          text: 'Pause (Z), propose (p), and step (Right) until a1 has voted',
-          fits: isA1Alone,
-          isDone: (now, start) => now.isPaused && isNewValueIn('accepting', now, start) && hasVoted(now, 'a1'),
-        },
-        {
-          text: 'Kill a1 (X), restart it (r), and go on (Z)',
-          result: {
-            text: 'its disk keeps the vote',
-            isDue: (now) => now.preset?.storage !== 'memory' && lacksAtMost(now, ['a1']),
-          },
-          fits: isA1Alone,
+          fits: mayRestartVoters(isA1Alone),
+          needs: (now, start) => stepToUse(now, start, { acceptor: 0, proposer: 0, learner: 0, client: 0 }),
+          setUp: (now, start) => (hasVotes(now) ? null : decrees.stepToVote(now, start)),
+          lasts: decrees.isSameDecree,
           isDone: (now, start) =>
-            !now.isPaused &&
-            hasVoted(now, 'a1') &&
-            isNode(now, 'a1', ({ node, incarnation }) => incarnation > (start.incarnations.get(node) ?? 0)),
+            !now.isPaused && restartedOf('acceptor', now, start).some(({ processState }) => processState === 'up'),
         },
       ],
     },
@@ -83,54 +118,76 @@ export const mainPresets: readonly MainPreset[] = [
   {
     name: 'run2',
     summary: 'three proposers compete',
+    thingsToTry: [
+      'Once decided, open a decree (d): rival ballots, but one value.',
+      'Pause (Z), propose tea (p), step (Right) until phase 2 begins.',
+      'Select the accept for a5, and deliver it (Enter).',
+    ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: 'After the decision, open a decree (d)',
-          result: { text: 'rival ballots, but one value', isDue: (now) => lacksAtMost(now) },
+          text: () => 'Once decided, open a decree (d): rival ballots, but one value.',
           fits: hasRivals,
-          isDone: (now, start) => now.decree > start.decree && now.chosenProposal !== null && now.typedValue === null,
+          needs: (now, start) => stepToRun(now, start, { proposer: 2, client: 2 }),
+          isDone: (now, start) =>
+            decrees.isNewDecreeDecided(now, start) && now.typedValue === null && runningOf('proposer', now).length > 1,
         },
         {
-          text: 'Pause (Z), propose tea (p), and step (Right) until phase 2 begins',
+          ...decrees.reachAccepts('tea', 'until phase 2 begins', { proposer: 2 }),
           fits: mayHandleAccepts(hasA3ToA5),
-          isDone: (now, start) => now.isPaused && isNewValueIn('accepting', now, start),
         },
         {
-          text: 'Go Down to the accept for a3, and deliver it (Enter)',
+          ...decrees.handleAccepts('tea', { proposer: 2 }),
+          text: deliveryLine,
           fits: mayHandleAccepts(hasA3ToA5),
-          isDone: (now) => votersOf(now) === 'a3',
-          isMissed: hasOtherVoteThanOfA3,
+          isDone: hasVotes,
         },
         {
-          text: 'Drop the other two accepts (Backspace, twice)',
+          ...decrees.handleAccepts('tea', { proposer: 2 }, stepToDeliver),
+          text: (now) => lineOf([stepToDrop(now)]),
           fits: mayHandleAccepts(hasA3ToA5),
-          isDone: (now) => votersOf(now) === 'a3' && !isAcceptOnItsWay(now),
-          isMissed: hasOtherVoteThanOfA3,
+          isDone: (now) => acceptsOf(now).receivers.length === 0,
         },
         {
-          text: 'Kill their proposer (X). Then go Down to a5, and kill it too',
+          ...decrees.handleAccepts('tea', { proposer: 2 }, decrees.stepToLoneVote),
+          text: (now) => lineOf(decrees.killsForAdoption(now)),
           fits: mayHandleAccepts(hasA3ToA5),
-          isDone: (now) =>
-            isDown(now, 'a5') && isNode(now, 'a3', ({ acceptedProposal }) => isOfDeadProposer(acceptedProposal, now)),
+          needs: decrees.stepToKeepVote,
+          isDone: (now, start) =>
+            decrees.killsForAdoption(now).length === 0 && decrees.stepToKeepVote(now, start) === null,
         },
         {
-          text: 'Propose milk (p), and go on (Z)',
-          result: {
-            text: 'the next proposer must adopt tea',
-            isDue: (now) =>
-              isDown(now, 'a5') &&
-              isNode(now, 'a3', ({ acceptedProposal }) => acceptedProposal?.value === 'tea') &&
-              lacksAtMost(now, ['a5', 'proposer']),
+          text(now, start) {
+            const vote = decrees.votedValueOf(start);
+            const deeds = [
+              !hasTyped(now, start) && `propose ${vote === 'milk' ? 'tea' : 'milk'} (p)`,
+              now.isPaused && 'go on (Z)',
+            ];
+            return lineNaming(vote, (named) => lineOf(deeds, `proposers must adopt ${named}`));
           },
           fits: mayHandleAccepts(hasA3ToA5),
-          isDone: (now, start) => hasTyped(now, start) && now.typedValue?.outcome?.lostReason?.kind === 'adopted',
+          needs: decrees.stepToKeepVote,
+          setUp: (now, start) =>
+            decrees.stepToAccepts('tea', { proposer: 2 }, now, start) ??
+            decrees.stepToLoneVote(now) ??
+            decrees.killsForAdoption(now)[0] ??
+            null,
+          lasts: (now, start) =>
+            decrees.isSameDecree(now, start) &&
+            now.chosenProposal === null &&
+            (!now.isPaused || decrees.killsForAdoption(now).length === 0),
+          isDone: (now, start) => hasTyped(now, start) && now.chosenProposal?.value === decrees.votedValueOf(start),
+          isMissed: (now, start) => !hasTyped(now, start) && now.chosenProposal !== null,
         },
         {
-          text: 'Lose 30% of all messages (L 30), open a decree (d)',
-          result: { text: 'still one value', isDue: (now) => lacksAtMost(now, ['acceptor', 'proposer']) },
-          isDone: (now, start) => now.lossRatio > 0 && now.decree > start.decree && now.chosenProposal !== null,
+          text: ({ lossRatio }) =>
+            lineOf(
+              [lossRatio > 0 ? 'with this loss, open a decree (d)' : 'set 30% loss (L 30), and open a decree (d)'],
+              'still one value',
+            ),
+          needs: stepToRun,
+          isDone: (now, start) => now.lossRatio > 0 && decrees.isNewDecreeDecided(now, start),
         },
       ],
     },
@@ -138,49 +195,38 @@ export const mainPresets: readonly MainPreset[] = [
   {
     name: 'run3',
     summary: 'four clients, one winner',
+    thingsToTry: [
+      'Select a1, kill it (X), and propose (p): two votes suffice.',
+      'Select a2, kill it (X), and propose (p): nothing is decided.',
+      'Restart a2 (r): the value that waits is decided.',
+    ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: 'Go Down to a1, kill it (X), and propose (p)',
-          result: { text: 'two votes suffice', isDue: (now) => lacksAtMost(now, ['a1']) },
+          text: (now, start) => proposalWithout(deadOf('acceptor', now, start), 'a1', 'two votes suffice'),
           fits: hasA1ToA3,
-          isDone: (now, start) => isDown(now, 'a1') && !hasVoted(now, 'a1') && isNewValueSettled(now, start),
+          needs: stepToRun,
+          isDone: (now, start) =>
+            decrees.isNewValueSettled(now, start) &&
+            deadOf('acceptor', now, start).some(({ acceptedProposal }) => acceptedProposal === null),
         },
+        { ...decrees.blockValue, fits: mayRestartVoters(hasA1ToA3) },
+        { ...decrees.unblockValue, fits: mayRestartVoters(hasA1ToA3) },
+        { ...decrees.reachAccepts('', 'until p0 is in phase 2'), fits: mayHandleAccepts(hasA1ToA3) },
         {
-          text: 'Select a2, kill it too (X), and propose (p)',
-          result: { text: 'nothing is decided', isDue: (now) => isDown(now, 'a1') },
-          fits: hasA1ToA3,
-          isDone: (now, start) => isDown(now, 'a1') && isDown(now, 'a2') && isNewValueIn('preparing', now, start),
-        },
-        {
-          text: 'Restart a2 (r)',
-          result: {
-            text: 'the value that waits is decided',
-            isDue: (now) => now.typedValue !== null && lacksAtMost(now, ['a1', 'a2']),
-          },
-          fits: hasA1ToA3,
-          isDone: (now) => isRestarted(now, 'a2') && isValueSettled(now),
-        },
-        {
-          text: 'Pause (Z), propose (p), and step (Right) until p0 is in phase 2',
+          ...decrees.handleAccepts(''),
+          text: decrees.oneVoteLine,
           fits: mayHandleAccepts(hasA1ToA3),
-          isDone: (now, start) => now.isPaused && isNewValueIn('accepting', now, start),
+          isDone: (now) => now.isPaused && decrees.stepsToOneVote(now).length === 0,
         },
         {
-          text: 'Go Up to the accept for a2, drop it (Backspace), and step (Right)',
+          text: (now) => lineOf([now.isPaused && 'go on (Z)'], 'one vote is no quorum, so p0 resends the accept'),
           fits: mayHandleAccepts(hasA1ToA3),
-          isDone: (now) => now.isPaused && votersOf(now) === 'a3' && !isAcceptOnItsWay(now),
-          isMissed: hasOtherVoteThanOfA3,
-        },
-        {
-          text: 'Go on (Z)',
-          result: {
-            text: 'one vote is no quorum, so p0 sends the accept again',
-            isDue: (now) => now.typedValue !== null && hasVoted(now, 'a3') && lacksAtMost(now, ['a1']),
-          },
-          fits: mayHandleAccepts(hasA1ToA3),
-          isDone: (now) => !now.isPaused && isValueSettled(now),
+          needs: stepToUse,
+          setUp: (now, start) => decrees.stepToAccepts('', {}, now, start) ?? decrees.stepsToOneVote(now)[0] ?? null,
+          lasts: (now, start) => decrees.isSameDecree(now, start) && decrees.mayBeDecided(now),
+          isDone: (now) => !now.isPaused && now.chosenProposal !== null,
         },
       ],
     },
@@ -188,238 +234,154 @@ export const mainPresets: readonly MainPreset[] = [
   {
     name: 'multicast',
     summary: 'atomic broadcast',
+    thingsToTry: [
+      'Propose (p): both learners put it in the same place.',
+      'Select the LEADER, and kill it (X): the standby leads.',
+      'Select l2, kill it (X), and propose (p): only l1 learns.',
+    ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: 'Propose (p)',
-          result: { text: 'both learners put it in the same place', isDue: (now) => lacksAtMost(now) },
+          text: () => 'Propose (p): both learners put it in the same place.',
           fits: hasTwoLearners,
-          isDone: (now, start) => isNewCommandPlaced(now, start) && hasAllValues(now, 'l1') && hasAllValues(now, 'l2'),
+          needs: (now, start) => stepToRun(now, start, { learner: 2 }),
+          isDone: (now, start) => slots.isNewCommandPlaced(now, start) && slots.caughtUpOf('learner', now).length === 2,
         },
+        { ...slots.replaceLeader('proposer', 'the standby leads'), fits: hasStandby },
         {
-          text: 'Select the LEADER (Up, Down), kill it (X)',
-          result: { text: 'the standby leads', isDue: lacksOnlyOldLeader },
-          fits: hasStandby,
-          isDone: isLeaderReplaced,
-        },
-        {
-          text: 'Go Down to l2, kill it (X), and propose (p)',
-          result: { text: 'only l1 learns', isDue: (now) => lacksAtMost(now, ['l2', ...spareProposer(now)]) },
-          fits: hasTwoLearners,
-          isDone: (now, start) => isDown(now, 'l2') && isNewCommandPlaced(now, start) && !hasAllValues(now, 'l2'),
-        },
-        {
-          text: 'Restart l2 (r)',
-          result: {
-            text: 'it catches up, in the same order',
-            isDue: (now) => lacksAtMost(now, ['l2', ...spareProposer(now)]),
+          text(now, start) {
+            const [left] = runningOf('learner', now);
+            return proposalWithout(deadOf('learner', now, start), 'l2', `only ${left?.label} learns`);
           },
           fits: hasTwoLearners,
-          isDone: (now) => isRestarted(now, 'l2') && hasAllValues(now, 'l2'),
+          needs: stepToRun,
+          isDone: (now, start) =>
+            slots.isNewCommandPlaced(now, start) &&
+            runningOf('learner', now).length === 1 &&
+            slots.leftBehindOf('learner', now, start).length === 1,
         },
+        { ...slots.catchUp('learner', 'propose (p)', 'it catches up, in the same order'), fits: hasTwoLearners },
       ],
     },
   },
   {
     name: 'replicas',
     summary: 'a key-value store',
+    thingsToTry: [
+      'Propose "put B 1" (p). When it is answered, propose "get B".',
+      'Select the LEADER, and kill it (X): another one is elected.',
+      'Propose "put B 2" (p): two of three replicas are enough.',
+    ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: 'Propose "put B 1" (p). When it is answered, propose "get B"',
-          fits: isStore,
-          isDone: (now, start) => answerTo('get B', now, start) === '1',
-        },
-        {
-          text: 'Select the LEADER (Up, Down), kill it (X)',
-          result: { text: 'another one is elected', isDue: lacksOnlyOldLeader },
-          fits: survivesLeader,
-          isDone: isLeaderReplaced,
-        },
-        {
-          text: 'Propose "put B 2" (p)',
-          result: { text: 'two of three replicas are enough', isDue: (now) => lacksAtMost(now, ['replica']) },
-          fits: isStoreOfThree,
-          isDone: (now, start) => answerTo('put B 2', now, start) !== null && !nodesOf(now).every(isAlive),
-        },
-        {
-          text: 'Restart the old leader (r)',
-          result: { text: 'it catches up as a follower', isDue: (now) => lacksAtMost(now, ['replica']) },
-          fits: survivesLeader,
-          isDone: (now) =>
-            nodesOf(now).some(
-              ({ incarnation, replica }) =>
-                incarnation > 1 &&
-                replica?.state === 'following' &&
-                replica.lastAppliedSlot === now.logView?.lastDecidedSlot,
-            ),
-        },
-        {
-          text: 'Pause (Z), propose "put B 3" (p), step (Right) until accepts wait',
-          fits: mayHandleAccepts(isStoreOfThree),
-          isDone: (now, start) => now.isPaused && hasTyped(now, start) && isAcceptOnItsWay(now),
-        },
-        {
-          text: 'Select one of the accepts (Up, Down), and deliver it (Enter)',
-          fits: mayHandleAccepts(isStoreOfThree),
-          isDone: (now) => now.isPaused && followersWithVote(now) === 1,
-          isMissed: (now) => followersWithVote(now) > 1,
-        },
-        {
-          text: 'Drop the other accept (Backspace), and kill the LEADER (X)',
-          fits: mayHandleAccepts(isStoreOfThree),
-          isMissed: (now) => followersWithVote(now) > 1,
-          isDone: (now, { leader }) =>
-            followersWithVote(now) === 1 &&
-            !isAcceptOnItsWay(now) &&
-            nodesOf(now).some((node) => node.node === leader && !isAlive(node)),
-        },
-        {
-          text: 'Go on (Z)',
-          result: {
-            text: 'the next leader finds the vote, and "put B 3" survives',
-            isDue: (now) => now.typedCommand?.operation === 'put B 3' && lacksAtMost(now, ['replica']),
+          text(now, start) {
+            const read = slots.readToTry(now, start);
+            return read === null
+              ? 'Propose "put B 1" (p). When it is answered, propose "get B".'
+              : lineNaming(read, (named) => `When it is answered, propose ${quotedUnlessNumber(named)} (p).`);
           },
-          fits: mayHandleAccepts(isStoreOfThree),
-          isDone: ({ isPaused, typedCommand }) =>
-            !isPaused && typedCommand?.operation === 'put B 3' && typedCommand.isDecided,
+          fits: isStore,
+          needs: stepToRun,
+          isDone: slots.isOwnValueRead,
+        },
+        { ...slots.replaceLeader('replica', 'another one is elected'), fits: survivesLeader },
+        {
+          text: () => 'Propose "put B 2" (p): two of three replicas are enough.',
+          fits: isStoreOfThree,
+          needs: stepToRun,
+          setUp: (now, start) => slots.stepToKill('replica', now, start),
+          isDone: (now, start) => slots.isNewCommandAnswered(now, start) && deadOf('replica', now, start).length > 0,
+        },
+        {
+          ...slots.catchUp('replica', 'propose "put B 2" (p)', 'it catches up as a follower'),
+          fits: mayRestartVoters(survivesLeader),
+        },
+        {
+          text: (now, start) =>
+            pausedLine(now, !slots.isNewWriteWaiting(now, start) && slots.lastProposal, 'to the accepts'),
+          fits: mayOrphanVote,
+          needs: slots.stepToNewWrite,
+          isDone: (now, start) =>
+            now.isPaused && slots.isNewWriteWaiting(now, start) && acceptsOf(now).receivers.length > 0,
+        },
+        { ...slots.handleAccepts(), text: deliveryLine, fits: mayOrphanVote, isDone: hasVotes },
+        {
+          ...slots.handleAccepts(stepToDeliver),
+          text: (now) => lineOf(slots.stepsToOrphanVote(now)),
+          fits: mayOrphanVote,
+          isDone: (now) => slots.stepsToOrphanVote(now).length === 0,
+        },
+        {
+          text: ({ isPaused }, { command }) =>
+            lineNaming(command?.operation ?? '', (named) =>
+              lineOf([isPaused && 'go on (Z)'], `the next leader finds ${quotedUnlessNumber(named)}; it survives`),
+            ),
+          fits: mayOrphanVote,
+          needs: stepToUse,
+          setUp: (now, start) =>
+            slots.stepToAccepts(now, start) ?? stepToDeliver(now) ?? slots.stepsToOrphanVote(now)[0] ?? null,
+          lasts: () => true,
+          isDone: ({ isPaused, logView }, { command }) =>
+            !isPaused && (logView?.lastDecidedSlot ?? -1) >= (command?.slot ?? Infinity),
         },
       ],
     },
   },
 ];
 
-export const presetsWithTries: readonly Pick<MainPreset, 'name' | 'tryPlan'>[] = [
+export const presetsWithTries: readonly TriedPreset[] = [
   ...mainPresets,
   {
     name: 'slow-followers',
+    thingsToTry: [
+      "Watch c3: r2's disk gets slow, but r0 and r1 decide alone.",
+      'Propose "put B 1" (p): with r1 slow too, it waits for a disk.',
+      'Type ":slow-disk r1 0", and propose "put B 2" (p): fast again.',
+    ],
     tryPlan: {
       fits: (preset) => isStoreOfThree(preset) && preset.clients.length === 2,
       things: [
         {
-          text: 'Watch c3',
-          result: { text: "r2's disk gets slow, but r0 and r1 decide without it", isDue: (now) => lacksAtMost(now) },
-          isDone: (now) => slowDisksOf(now) === 'r1 r2',
+          text: () => "Watch c3: r2's disk gets slow, but r0 and r1 decide alone.",
+          needs: (now, start) => stepToRun(now, start, { replica: 3, client: 2 }),
+          // The plan slows r1 last. If the user has ended that fault, the end of c3's six writes tells the time.
+          isDone: (now) => slots.slowOf(now).some(({ label }) => label === 'r1') || now.requests.answered >= 6,
         },
         {
-          text: 'Propose "put B 1" (p)',
-          result: {
-            text: 'with r1 slow too, it waits for a disk',
-            isDue: (now) => slowDisksOf(now) === 'r1 r2' && lacksAtMost(now),
+          text: () => 'Propose "put B 1" (p): with r1 slow too, it waits for a disk.',
+          needs: (now, start) => stepToRun(now, start, { replica: 3 }),
+          setUp: (now) => slots.stepToSlow('r2', now) ?? slots.stepToSlow('r1', now),
+          isDone: slots.isNewWriteAnswered,
+        },
+        {
+          text: (now) => lineOf([...slots.stepsToFastWrites(now).slice(-1), 'propose "put B 2" (p)'], 'fast again'),
+          needs: (now, start) => stepToRun(now, start) ?? slots.stepsToFastWrites(now).at(-2) ?? null,
+          isDone: (now, start) => slots.stepsToFastWrites(now).length === 0 && slots.isNewWriteAnswered(now, start),
+        },
+        {
+          text(now, start) {
+            const slow = slots.slowOf(now).at(-1);
+            const dead = deadOf('replica', now, start);
+            const fast = runningOf('replica', now).find((node) => node !== slow && !node.isLeader);
+            const proposal = 'propose "put B 3" (p)';
+            const deeds =
+              dead.length > 0 ? [`with ${listed(dead)} dead, ${proposal}`] : [`kill ${fast?.label} (X)`, proposal];
+            return lineOf(deeds, `it waits for ${slow?.label}`);
           },
-          isDone: (now, start) => slowDisksOf(now) === 'r1 r2' && answerTo('put B 1', now, start) !== null,
-        },
-        {
-          text: 'Type ":slow-disk r1 0", and propose "put B 2" (p)',
-          result: { text: 'fast again', isDue: (now) => !hasSlowDisk(now, 'r0') && lacksAtMost(now) },
-          isDone: (now, start) => slowDisksOf(now) === 'r2' && answerTo('put B 2', now, start) !== null,
-        },
-        {
-          text: 'Go Down to r1, kill it (X), propose "put B 3" (p)',
-          result: { text: 'it waits for r2', isDue: (now) => hasSlowDisk(now, 'r2') && lacksAtMost(now, ['r1']) },
-          isDone: (now, start) => isDown(now, 'r1') && answerTo('put B 3', now, start) !== null,
+          needs: stepToRun,
+          setUp: (now) =>
+            slots.slowOf(now).length > 0
+              ? null
+              : slots.stepToSlow(runningOf('replica', now).at(-1)?.label ?? 'r2', now),
+          isDone: (now, start) =>
+            slots.slowOf(now).length > 0 &&
+            deadOf('replica', now, start).length === 1 &&
+            slots.isNewWriteAnswered(now, start),
         },
       ],
     },
   },
 ];
-
-const nodesOf = ({ nodes }: ClusterView): readonly NodeView[] => [...nodes.values()];
-
-const isNode = (now: ClusterView, label: string, holds: (node: NodeView) => boolean): boolean =>
-  nodesOf(now).some((node) => node.label === label && holds(node));
-
-const isDown = (now: ClusterView, label: string): boolean => isNode(now, label, (node) => !isAlive(node));
-
-/**
- * Whether the cluster works, but for the nodes that may be down: one for each of these labels or roles. Lost messages
- * and slow disks only delay it.
- */
-function lacksAtMost(now: ClusterView, names: readonly string[] = []): boolean {
-  const { rules = [], groups = [] } = now.faultSettings ?? {};
-  if (groups.length > 0 || rules.some(({ lossRatio, isHeld }) => lossRatio === 1 || isHeld)) return false;
-  const isImpaired = (node: NodeView): boolean =>
-    hasLostVote(node, now) || Object.keys(node.nodeFaults).some((name) => name !== 'slow-disk');
-  if (nodesOf(now).some(isImpaired)) return false;
-  const halted = nodesOf(now).filter(({ processState }) => !['up', 'starting', 'later'].includes(processState));
-  const excused = names.map((name) => halted.find(({ label, roles }) => label === name || roles[0] === name));
-  return halted.every((node) => excused.includes(node));
-}
-
-function lacksOnlyOldLeader(now: ClusterView, { leader }: TryStart): boolean {
-  return lacksAtMost(
-    now,
-    nodesOf(now).flatMap(({ node, label }) => (node === leader ? label : [])),
-  );
-}
-
-const spareProposer = ({ preset }: ClusterView): readonly string[] =>
-  preset !== null && hasStandby(preset) ? ['proposer'] : [];
-
-const isRestarted = (now: ClusterView, label: string): boolean =>
-  isNode(now, label, ({ processState, incarnation }) => processState === 'up' && incarnation > 1);
-
-const hasVoted = (now: ClusterView, label: string): boolean =>
-  isNode(now, label, ({ acceptedProposal }) => acceptedProposal !== null);
-
-/** The labels of the acceptors that have voted in the current decree. */
-const votersOf = (now: ClusterView): string =>
-  nodesOf(now)
-    .flatMap(({ label, acceptedProposal }) => (acceptedProposal === null ? [] : label))
-    .join(' ');
-
-const slowDisksOf = (now: ClusterView): string =>
-  nodesOf(now)
-    .flatMap(({ label, nodeFaults }) => (nodeFaults['slow-disk'] === undefined ? [] : label))
-    .join(' ');
-
-const hasSlowDisk = (now: ClusterView, label: string): boolean =>
-  isNode(now, label, ({ nodeFaults }) => nodeFaults['slow-disk'] !== undefined);
-
-function hasOtherVoteThanOfA3(now: ClusterView): boolean {
-  return !['', 'a3'].includes(votersOf(now));
-}
-
-const isOfDeadProposer = (vote: Proposal | null, now: ClusterView): boolean =>
-  nodesOf(now).some((node) => node.node === vote?.ballot.node && !isAlive(node));
-
-const isAcceptOnItsWay = ({ activity }: ClusterView): boolean =>
-  [...(activity?.flights() ?? [])].some(
-    ({ message, copies }) => copies > 0 && (message.type === 'accept' || message.type === 'slot-accept'),
-  );
-
-/** The number of followers that have voted in the slot of the typed command. */
-const followersWithVote = (now: ClusterView): number =>
-  nodesOf(now).filter(
-    (node) =>
-      isAlive(node) && node.replica?.state === 'following' && node.replica.lastAcceptedSlot === now.typedCommand?.slot,
-  ).length;
-
-const hasAllValues = (now: ClusterView, label: string): boolean =>
-  isNode(now, label, ({ node }) => now.learnedValues?.linesLearnedBy(node) === now.learnedValues?.orderedLineCount);
-
-const hasTyped = (now: ClusterView, start: TryStart): boolean => typedKeyOf(now) !== start.typed;
-
-const isValueSettled = ({ typedValue }: ClusterView): boolean => typedValue !== null && typedValue.outcome !== null;
-
-function isNewValueSettled(now: ClusterView, start: TryStart): boolean {
-  return hasTyped(now, start) && isValueSettled(now);
-}
-
-const isNewValueIn = (phase: 'preparing' | 'accepting', now: ClusterView, start: TryStart): boolean =>
-  hasTyped(now, start) && now.typedValue?.outcome === null && nodesOf(now).some((node) => node.ballotPhase === phase);
-
-const isNewCommandPlaced = (now: ClusterView, start: TryStart): boolean =>
-  hasTyped(now, start) && (now.typedCommand?.place ?? null) !== null;
-
-const answerTo = (operation: string, now: ClusterView, start: TryStart): string | null =>
-  hasTyped(now, start) && now.typedCommand?.operation === operation ? now.typedCommand.answer : null;
-
-/** Whether another node leads, while one that could have led is down. */
-function isLeaderReplaced(now: ClusterView, start: TryStart): boolean {
-  const leader = now.leader === null || now.leader === start.leader ? undefined : now.nodes.get(now.leader);
-  if (leader === undefined || !isAlive(leader)) return false;
-  return nodesOf(now).some((node) => !isAlive(node) && node.roles[0] === leader.roles[0]);
-}

@@ -9,7 +9,6 @@ import type { HomeEntry } from '../../tui/state/menu.js';
 import { type GlossaryTerm, glossary, questionAbout } from '../../views/words/glossary.js';
 import type { Installation } from '../basics/installation.js';
 import { isInBrowser } from '../../system/platform.js';
-import { tryTextOf } from '../../tui/state/tries.js';
 
 /**
  * The presets in teaching order, one new idea each. We begin with a replicated log, since many users already know one.
@@ -83,9 +82,6 @@ export function builtInEntries(
       teaches: [teaches],
       ...tried,
       ...demoPresets.find((each) => each.name === name),
-      ...(tried === undefined
-        ? {}
-        : { thingsToTry: tried.tryPlan.things.slice(0, 3).map((thing) => tryTextOf(thing)) }),
       ...sketches.get(name),
       isSelectedFirst: section === 'Run' && name === firstPreset,
       target: { type: 'preset', name, isSimulated: isInBrowser },

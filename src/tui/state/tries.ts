@@ -1,30 +1,41 @@
 /** A preset's things to try, and how far the user has got. The trace says when one of them is done, not the keys. */
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Preset } from '../../schema/preset.js';
-import type { ClusterView } from '../../views/trace/node-view.js';
+import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import type { TypedCommand } from '../../views/trace/typed-request.js';
 import type { Narration } from '../../timeline/narration.js';
 
-type ThingToTry = {
-  /** What to do, without a full stop. With its number and its result, it fits one line of 80 columns. */
-  readonly text: string;
-  /** What comes of it. The line leaves that out unless the cluster is as the result assumes, before and after the deed. */
-  readonly result?: { readonly text: string; isDue(now: ClusterView, start: TryStart): boolean };
+/** One thing that the user must do before a line's deed, such as "restart p2 (r)". Null if there is none. */
+export type FirstStep = string | null;
+
+export type ThingToTry = {
+  /** What is left to do, and what comes of it. It has at most `tryTextWidthMax` columns. */
+  text(now: ClusterView, start: TryStart): string;
   /** Whether it works as it says in the preset, which `--set` may have changed. By default, it always does. */
   fits?(preset: Preset): boolean;
+  /** The next step to a cluster in which the deed has its result. */
+  needs?(now: ClusterView, start: TryStart): FirstStep;
+  /** The next step to the situation that the line before leaves. A deed counts only from that situation on. */
+  setUp?(now: ClusterView, start: TryStart): FirstStep;
+  /** Whether the deed is under way, so that the situation need not be set up again. */
+  lasts?(now: ClusterView, start: TryStart): boolean;
   isDone(now: ClusterView, start: TryStart): boolean;
-  /** Whether the user has stepped past the moment for it. The experiment then begins again, at its pause. */
-  isMissed?(now: ClusterView): boolean;
+  /** Whether the user has gone past the moment for it. The experiment then begins again, at its pause. */
+  isMissed?(now: ClusterView, start: TryStart): boolean;
 };
 
 /** The things to try in a preset. `fits` is what all of them need. A thing must not build on one that needs more. */
 export type TryPlan = { fits(preset: Preset): boolean; readonly things: readonly ThingToTry[] };
 
-/** What the cluster was like when a thing to try came up. What happened before does not count for it. */
+/** What the cluster was like when a thing to try came up, or was set up. What was typed before does not count for it. */
 export type TryStart = {
   readonly decree: number;
-  readonly leader: NodeId | null;
   readonly typed: string;
-  readonly incarnations: ReadonlyMap<NodeId, number>;
+  readonly command: TypedCommand | null;
+  readonly askedCount: number;
+  readonly nodes: ReadonlyMap<NodeId, NodeView>;
+  /** The dead nodes. Those that were dead at earlier starts come first. */
+  readonly dead: readonly NodeId[];
 };
 
 export type Tries = {
@@ -32,15 +43,22 @@ export type Tries = {
   /** The thing that is awaited; `things.length` after the last one. */
   readonly index: number;
   readonly start: TryStart;
+  readonly isSetUp: boolean;
+  /** Whether the user has missed a moment, and the experiment cannot begin again yet. */
   readonly isMissed: boolean;
-  /** Whether the line states the result of the thing that is awaited. */
-  readonly isResultDue: boolean;
+  /** The row names this step in place of `askedText`. */
+  readonly step: FirstStep;
+  /** The thing's line, as it was last shown. Empty if steps have stood in its place all along. */
+  readonly askedText: string;
   /** The line of the thing before `index`, as it was when that was done. It stands with a tick until `tickedUntilMs`. */
   readonly tickedText: string;
   readonly tickedUntilMs: number;
 };
 
 type NamedTryPlan = { readonly name: string; readonly tryPlan?: TryPlan };
+
+/** What 80 columns leave between "Try 1/8" and "J skip". */
+export const tryTextWidthMax = 62;
 
 const tickShownMs = 2_500;
 
@@ -53,25 +71,24 @@ export const mayBeginTries = ({ preset, captions, isPlanOver }: Narration): bool
 
 /** Identifies the newest typed request. */
 export const typedKeyOf = ({ typedValue: value, typedCommand: command }: ClusterView): string =>
-  JSON.stringify([value?.decree, value?.value, command?.client, command?.id]);
+  JSON.stringify([value?.decree, value?.client, value?.value, command?.client, command?.id]);
 
-const startOf = (cluster: ClusterView): TryStart => ({
-  decree: cluster.decree,
-  leader: cluster.leader,
-  typed: typedKeyOf(cluster),
-  incarnations: new Map(Array.from(cluster.nodes.values(), ({ node, incarnation }) => [node, incarnation])),
-});
-
-export const tryTextOf = ({ text, result }: ThingToTry, isResultDue = true): string =>
-  result !== undefined && isResultDue ? `${text}: ${result.text}.` : `${text}.`;
-
-function withResultChecked(tries: Tries, present: ClusterView): Tries {
-  const isResultDue = tries.things[tries.index]?.result?.isDue(present, tries.start) ?? false;
-  return isResultDue === tries.isResultDue ? tries : { ...tries, isResultDue };
+function startOf(cluster: ClusterView, before: TryStart | null): TryStart {
+  const nodes = [...cluster.nodes.values()];
+  const dead = nodes.filter((node) => !isAlive(node)).map(({ node }) => node);
+  return {
+    decree: cluster.decree,
+    typed: typedKeyOf(cluster),
+    command: cluster.typedCommand,
+    askedCount: cluster.requests.asked,
+    // The fold changes its nodes in place.
+    nodes: new Map(nodes.map((node) => [node.node, { ...node }])),
+    dead: [...new Set([...(before?.dead ?? []), ...dead])].filter((node) => dead.includes(node)),
+  };
 }
 
 /**
- * Begins the things to try of the open run, or ticks one off. Returns `tries` itself if nothing has changed.
+ * Begins the things to try of the open run, or follows the user. Returns `tries` itself if nothing has changed.
  *
  * @param present The cluster at the newest event, whichever event the screen shows.
  */
@@ -81,22 +98,8 @@ export function updateTries(
   present: ClusterView,
   nowMs: number,
 ): Tries | null {
-  const next = tries === null ? beginTries(presets, present) : followTries(tries, present, nowMs);
-  return next && withResultChecked(next, present);
-}
-
-function followTries(tries: Tries, present: ClusterView, nowMs: number): Tries {
-  if (tries.isMissed) return isSettled(present) ? retry(tries, present) : tries;
-  const thing = tries.things[tries.index];
-  if (thing?.isMissed?.(present) === true) return { ...tries, isMissed: true, tickedUntilMs: 0 };
-  if (thing?.isDone(present, tries.start) !== true) return tries;
-  return {
-    ...tries,
-    index: tries.index + 1,
-    start: startOf(present),
-    tickedText: tryTextOf(thing, withResultChecked(tries, present).isResultDue),
-    tickedUntilMs: nowMs + tickShownMs,
-  };
+  const begun = tries ?? beginTries(presets, present);
+  return begun && followTries(begun, present, nowMs);
 }
 
 function beginTries(presets: readonly NamedTryPlan[], present: ClusterView): Tries | null {
@@ -108,49 +111,57 @@ function beginTries(presets: readonly NamedTryPlan[], present: ClusterView): Tri
   if (plan?.fits(unplanned) !== true) return null;
   const things = plan.things.filter(({ fits }) => fits?.(unplanned) ?? true);
   if (things.length === 0) return null;
-  return {
-    things,
-    index: 0,
-    start: startOf(present),
-    isMissed: false,
-    isResultDue: false,
-    tickedText: '',
-    tickedUntilMs: 0,
-  };
+  const start = startOf(present, null);
+  return turnTo(0, { things, index: 0, start, ...unread, tickedText: '', tickedUntilMs: 0 }, present);
 }
 
-const isSettled = ({ isPaused, typedValue, typedCommand }: ClusterView): boolean =>
-  !isPaused && typedValue?.outcome !== null && typedCommand?.answer !== null;
+const unread = { isSetUp: false, isMissed: false, step: null, askedText: '' };
 
-const retry = (tries: Tries, cluster: ClusterView): Tries => ({
-  ...tries,
-  index: tries.things.findLastIndex(({ isMissed }, index) => index < tries.index && isMissed === undefined),
-  start: startOf(cluster),
-  isMissed: false,
-});
+const turnTo = (index: number, tries: Tries, now: ClusterView): Tries =>
+  withRow({ ...tries, index, start: startOf(now, tries.start), ...unread }, now);
+
+function followTries(tries: Tries, now: ClusterView, nowMs: number): Tries {
+  const { things, index, start, isSetUp } = tries;
+  const thing = things[index];
+  if (thing === undefined || !isSetUp) return withRow(tries, now);
+  if (thing.isMissed?.(now, start) === true) {
+    const pause = things.findLastIndex(({ setUp }, earlier) => earlier < index && setUp === undefined);
+    return withRow({ ...turnTo(pause, tries, now), isMissed: true, tickedUntilMs: 0 }, now);
+  }
+  if (!thing.isDone(now, start)) return withRow(tries, now);
+  const tick = { tickedText: tries.askedText || thing.text(now, start), tickedUntilMs: nowMs + tickShownMs };
+  // An earlier kill may have done the next thing already.
+  return followTries({ ...turnTo(index + 1, tries, now), ...tick }, now, nowMs);
+}
+
+/** Works out what the row asks of the user in this cluster. */
+function withRow(tries: Tries, now: ClusterView): Tries {
+  const thing = tries.things[tries.index];
+  if (thing === undefined) return tries;
+  const isUnderWay = tries.isSetUp && thing.lasts?.(now, tries.start) === true;
+  const setUpStep = isUnderWay ? null : (thing.setUp?.(now, tries.start) ?? null);
+  const isSetUp = setUpStep === null;
+  const start = isSetUp && !tries.isSetUp ? startOf(now, tries.start) : tries.start;
+  const step = thing.needs?.(now, start) ?? setUpStep;
+  const askedText = step === null ? thing.text(now, start) : tries.askedText;
+  const isMissed = tries.isMissed && step !== null;
+  const isSame = isSetUp === tries.isSetUp && step === tries.step && askedText === tries.askedText;
+  return isSame && isMissed === tries.isMissed ? tries : { ...tries, start, isSetUp, isMissed, step, askedText };
+}
 
 /** Goes on to the next thing without a tick. After the last one, begins again. */
-export const skipTry = (tries: Tries, cluster: ClusterView): Tries => ({
-  ...tries,
-  index: tries.index + 1 >= tries.things.length ? 0 : tries.index + 1,
-  start: startOf(cluster),
-  isMissed: false,
-  tickedUntilMs: 0,
-});
+export const skipTry = (tries: Tries, cluster: ClusterView): Tries =>
+  turnTo(tries.index + 1 >= tries.things.length ? 0 : tries.index + 1, { ...tries, tickedUntilMs: 0 }, cluster);
 
 /** The line for the screen. */
 export function tryLineOf(
-  { things, index, isMissed, isResultDue, tickedText, tickedUntilMs }: Tries,
+  { things, index, isMissed, step, askedText, tickedText, tickedUntilMs }: Tries,
   nowMs: number,
 ): { readonly label: string; readonly text: string; readonly isTicked: boolean } {
-  if (isMissed)
-    return {
-      label: 'Missed',
-      text: 'That moment has passed. Go on (Z) to the decision, and try again.',
-      isTicked: false,
-    };
+  if (isMissed) return { label: 'Missed', text: `That moment has passed. To try again, ${step}.`, isTicked: false };
   if (nowMs < tickedUntilMs) return { label: `  ✓ ${index}/${things.length}`, text: tickedText, isTicked: true };
-  const thing = things[index];
-  if (thing === undefined) return { label: '✓ Done', text: 'Go on by yourself: B has more faults.', isTicked: true };
-  return { label: `Try ${index + 1}/${things.length}`, text: tryTextOf(thing, isResultDue), isTicked: false };
+  if (index === things.length)
+    return { label: '✓ Done.', text: 'Go on by yourself: B has more faults.', isTicked: true };
+  const text = step === null ? askedText : `First ${step}.`;
+  return { label: `Try ${index + 1}/${things.length}`, text, isTicked: false };
 }

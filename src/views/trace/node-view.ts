@@ -233,6 +233,8 @@ export type ReplicaView = {
   readonly snapshotSlot: Slot | null;
   /** Whether the replica has led, and has since neither followed another nor begun a new ballot. */
   readonly hasLed: boolean;
+  /** Whether it was the leader when its process ended. The next start resets this. */
+  readonly diedAsLeader: boolean;
   /** Whether the replica fetches missing slots. It stops when it has to repeat a request that got no answer. */
   readonly isCatchingUp: boolean;
   /** The nodes that must still answer before this replica can start or join a cluster. */
@@ -279,6 +281,7 @@ export const emptyReplicaView: ReplicaView = {
   configurationNumber: null,
   snapshotSlot: null,
   hasLed: false,
+  diedAsLeader: false,
   isCatchingUp: false,
   nodesBlockingStart: [],
   diskId: null,

@@ -1,0 +1,212 @@
+/** The deeds and steps of the things to try in a replicated log or a broadcast. The table is in main-presets.ts. */
+import { parseWords, quoteWord } from '../../protocols/log/core/apps/words.js';
+import type { FirstStep, ThingToTry, TryStart } from '../../tui/state/tries.js';
+import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import {
+  acceptsOf,
+  deadOf,
+  hasTyped,
+  hasVotes,
+  lastLeaderOf,
+  lineOf,
+  nodesOf,
+  pausedStep,
+  quorumOf,
+  restartedOf,
+  restartOf,
+  runningOf,
+  stepToAwait,
+  stepToDrop,
+  stepToExperiment,
+  stepToRun,
+  stepToUse,
+} from './try-steps.js';
+
+type Follower = 'learner' | 'replica';
+
+// Typed commands.
+
+function verbAndKeyOf(operation = ''): { readonly verb: string | null; readonly key: string } {
+  const words = parseWords(operation);
+  const [verb = null, key = null] = typeof words === 'string' ? [] : words;
+  return { verb, key: quoteWord(key) };
+}
+
+const setsValue = (operation?: string): boolean =>
+  ['put', 'append', 'cas'].includes(verbAndKeyOf(operation).verb ?? '');
+
+/** A read takes no slot, and waits for no disk. */
+const isRead = ({ typedCommand }: ClusterView): boolean => verbAndKeyOf(typedCommand?.operation).verb === 'get';
+
+export const isNewCommandPlaced = (now: ClusterView, start: TryStart): boolean =>
+  hasTyped(now, start) && (now.typedCommand?.place ?? null) !== null;
+
+export const isNewCommandAnswered = (now: ClusterView, start: TryStart): boolean =>
+  hasTyped(now, start) && (now.typedCommand?.answer ?? null) !== null;
+
+export const isNewWriteAnswered = (now: ClusterView, start: TryStart): boolean =>
+  isNewCommandAnswered(now, start) && !isRead(now);
+
+function isCommandWaiting(now: ClusterView): boolean {
+  const { typedCommand: typed } = now;
+  if (typed === null || typed.answer !== null || typed.refusal !== null || typed.isForgotten) return false;
+  return runningOf('client', now).some(({ node }) => node === typed.client);
+}
+
+const isWriteWaiting = (now: ClusterView): boolean => isCommandWaiting(now) && !isRead(now);
+
+export const isNewWriteWaiting = (now: ClusterView, start: TryStart): boolean =>
+  hasTyped(now, start) && isWriteWaiting(now);
+
+/** Whether the newest command reads a key that the user has set. Under load, requests are not listed, and any key does. */
+function isReadOfOwnKey(now: ClusterView, start: TryStart): boolean {
+  const { key } = verbAndKeyOf(now.typedCommand?.operation);
+  const isSet = now.requests.singleRequests?.some(
+    ({ id, isTyped, text }) => id >= start.askedCount && isTyped && setsValue(text) && verbAndKeyOf(text).key === key,
+  );
+  return hasTyped(now, start) && isRead(now) && now.typedCommand?.answer !== quoteWord(null) && (isSet ?? true);
+}
+
+export const isOwnValueRead = (now: ClusterView, start: TryStart): boolean =>
+  isReadOfOwnKey(now, start) && isNewCommandAnswered(now, start);
+
+/** The read for the key that the user has just set. Null if there is none. */
+export function readToTry(now: ClusterView, start: TryStart): string | null {
+  const { operation } = now.typedCommand ?? {};
+  const isSet =
+    hasTyped(now, start) && setsValue(operation) && (isCommandWaiting(now) || isNewCommandAnswered(now, start));
+  return isSet || isReadOfOwnKey(now, start) ? `get ${verbAndKeyOf(operation).key}` : null;
+}
+
+// A new leader.
+
+export function replaceLeader(role: 'proposer' | 'replica', result: string): ThingToTry {
+  const isOldLeader = (node: NodeView): boolean => !isAlive(node) && node.replica?.diedAsLeader === true;
+  const isKilled = (now: ClusterView): boolean => nodesOf(role, now).some(isOldLeader);
+  return {
+    text(now, start) {
+      const old = deadOf(role, now, start).findLast(isOldLeader);
+      return lineOf(
+        old === undefined ? ['select the LEADER', 'kill it (X)'] : [`the leader ${old.label} is dead`],
+        result,
+      );
+    },
+    needs(now, start) {
+      const successors = role === 'replica' ? quorumOf(now) : 1;
+      const isLacking = runningOf(role, now).length < successors + Number(!isKilled(now));
+      const dead = deadOf(role, now, start);
+      return (
+        restartOf(isLacking ? (dead.findLast((node) => !isOldLeader(node)) ?? dead.at(-1)) : undefined) ??
+        stepToRun(now, start, { client: 0, learner: 0 }) ??
+        (now.leader === null && !isKilled(now) ? 'wait for a leader' : null)
+      );
+    },
+    isDone: (now) => isKilled(now) && now.leader !== null,
+  };
+}
+
+// A node that catches up.
+
+const hasEverything = ({ node, roles, replica }: NodeView, { learnedValues, logView }: ClusterView): boolean =>
+  roles.includes('learner')
+    ? learnedValues?.linesLearnedBy(node) === learnedValues?.orderedLineCount
+    : replica?.lastAppliedSlot === logView?.lastDecidedSlot;
+
+export const caughtUpOf = (role: Follower, now: ClusterView): readonly NodeView[] =>
+  runningOf(role, now).filter((node) => node.processState === 'up' && hasEverything(node, now));
+
+/** The dead nodes that have missed a decision. */
+export const leftBehindOf = (role: Follower, now: ClusterView, start: TryStart): readonly NodeView[] =>
+  deadOf(role, now, start).filter((node) => !hasEverything(node, now));
+
+/** Kills a node that does not lead, unless one of its role is dead. */
+export function stepToKill(role: Follower, now: ClusterView, start: TryStart): FirstStep {
+  const victim = runningOf(role, now).findLast(({ isLeader }) => !isLeader);
+  return deadOf(role, now, start).length > 0 ? null : `kill ${victim?.label} (X)`;
+}
+
+export function catchUp(role: Follower, proposal: string, result: string): ThingToTry {
+  /** Those that have missed something while they were dead. */
+  const returnedOf = (now: ClusterView, start: TryStart): readonly NodeView[] =>
+    restartedOf(role, now, start).filter(
+      ({ node, isLeader }) => !isLeader && (start.dead.includes(node) || hasTyped(now, start)),
+    );
+  return {
+    text: (now, start) =>
+      lineOf([restartOf(returnedOf(now, start)[0] ?? leftBehindOf(role, now, start).at(-1))], result),
+    needs: stepToRun,
+    setUp: (now, start) =>
+      leftBehindOf(role, now, start).length > 0 ? null : (stepToKill(role, now, start) ?? proposal),
+    lasts: (now, start) => returnedOf(now, start).length > 0,
+    isDone: (now, start) =>
+      returnedOf(now, start).some(
+        (node) => caughtUpOf(role, now).includes(node) && (role === 'learner' || node.replica?.state === 'following'),
+      ),
+  };
+}
+
+// The paused experiment: a vote whose leader has died.
+
+export const lastProposal = 'propose "put B 3" (p)';
+
+/** The experiment needs all replicas, a leader, and no other command under way. */
+function stepToFreeLog(now: ClusterView, start: TryStart, isOwnWriteWaiting: boolean): FirstStep {
+  const isBusy = isCommandWaiting(now) && (!isOwnWriteWaiting || hasVotes(now));
+  return (
+    stepToExperiment(now, start, { replica: 3 }) ??
+    (now.leader === null ? stepToAwait('a leader', now) : null) ??
+    (isBusy ? stepToAwait('the answer', now) : null)
+  );
+}
+
+export const stepToNewWrite = (now: ClusterView, start: TryStart): FirstStep =>
+  stepToFreeLog(now, start, isNewWriteWaiting(now, start));
+
+function isAtAccepts(now: ClusterView): boolean {
+  const { voters, receivers } = acceptsOf(now);
+  return (
+    now.typedCommand?.isDecided === false && (voters.length === 1 || (voters.length === 0 && receivers.length > 0))
+  );
+}
+
+/** Leads to a pause in which the accepts wait, and at most one follower has voted. */
+export const stepToAccepts = (now: ClusterView, start: TryStart): FirstStep =>
+  now.isPaused && isAtAccepts(now)
+    ? null
+    : (stepToFreeLog(now, start, isWriteWaiting(now)) ?? pausedStep(now, !isWriteWaiting(now) && lastProposal));
+
+/** What the lines share that deal with the waiting accepts. `stepBefore` leads through those of them that came before. */
+export const handleAccepts = (
+  stepBefore: (now: ClusterView) => FirstStep = () => null,
+): Pick<ThingToTry, 'needs' | 'setUp' | 'lasts' | 'isMissed'> => ({
+  // The followers will elect the next leader.
+  needs: (now, start) =>
+    restartOf(deadOf('replica', now, start).findLast((node) => node !== lastLeaderOf(now))) ?? stepToUse(now, start),
+  setUp: (now, start) => stepToAccepts(now, start) ?? stepBefore(now),
+  lasts: (now) => !now.isPaused && isAtAccepts(now),
+  isMissed: (now) => acceptsOf(now).voters.length > 1 || now.typedCommand?.isDecided === true,
+});
+
+export function stepsToOrphanVote(now: ClusterView): readonly string[] {
+  const leader = lastLeaderOf(now);
+  return [stepToDrop(now), leader?.isLeader === true ? `kill the LEADER (X)` : null].filter((step) => step !== null);
+}
+
+// Slow disks.
+
+const isSlow = ({ nodeFaults }: NodeView): boolean => nodeFaults['slow-disk'] !== undefined;
+
+export const slowOf = (now: ClusterView): readonly NodeView[] => runningOf('replica', now).filter(isSlow);
+
+export const stepToSlow = (label: string, now: ClusterView): FirstStep =>
+  slowOf(now).some((node) => node.label === label) ? null : `type ":slow-disk ${label} 200ms"`;
+
+/** A write waits for the disks of the leader, and of the fastest follower. */
+export function stepsToFastWrites(now: ClusterView): readonly string[] {
+  const followers = runningOf('replica', now).filter(({ isLeader }) => !isLeader);
+  const slow = [
+    ...slowOf(now).filter(({ isLeader }) => isLeader),
+    ...(followers.every(isSlow) ? followers.slice(0, 1) : []),
+  ];
+  return slow.map(({ label }) => `type ":slow-disk ${label} 0"`);
+}

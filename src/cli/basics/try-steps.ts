@@ -1,0 +1,164 @@
+/** What the things to try of all protocols share: the steps that repair a cluster, and the wording of a line. */
+import { asSentence } from '../../faults/grammar/fault-command.js';
+import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { Role } from '../../paxos/layout.js';
+import { nodeOfMemberId } from '../../paxos/members.js';
+import type { Message } from '../../paxos/message.js';
+import { type FirstStep, type TryStart, tryTextWidthMax, typedKeyOf } from '../../tui/state/tries.js';
+import { truncate, widthOf } from '../../tui/terminal/width.js';
+import { type ClusterView, hasLostVote, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { formatList } from '../../views/words/words.js';
+
+/** How many nodes of a role must run, where a line needs more or fewer than a decision does. */
+export type Wanted = { readonly [role in Role]?: number };
+
+/** Who has voted for the typed request, not counting a leader, and to whom else its accepts are on their way. */
+type Accepts = { readonly voters: readonly NodeView[]; readonly receivers: readonly NodeView[] };
+
+export const nodesOf = (role: Role, { nodes }: Pick<ClusterView, 'nodes'>): readonly NodeView[] =>
+  [...nodes.values()].filter(({ roles }) => roles[0] === role);
+
+export const runningOf = (role: Role, now: ClusterView): readonly NodeView[] => nodesOf(role, now).filter(isAlive);
+
+/** The newest death comes last. That node is most likely still selected. */
+export function deadOf(role: Role, now: ClusterView, { dead }: TryStart): readonly NodeView[] {
+  const rankOf = ({ node }: NodeView): number => (dead.includes(node) ? dead.indexOf(node) : dead.length);
+  return nodesOf(role, now)
+    .filter((node) => !isAlive(node))
+    .sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** The nodes that run again since the line came up. */
+export const restartedOf = (role: Role, now: ClusterView, start: TryStart): readonly NodeView[] =>
+  runningOf(role, now).filter(({ node, incarnation }) => incarnation > (start.nodes.get(node)?.incarnation || 1));
+
+export const hasTyped = (now: ClusterView, start: TryStart): boolean => typedKeyOf(now) !== start.typed;
+
+export function quorumOf({ preset }: ClusterView): number {
+  if (preset === null) return 0;
+  const { phase1, phase2 } = preset.configuration.log?.quorums ?? singleDecreeQuorums(preset.configuration);
+  return Math.max(phase1, phase2);
+}
+
+// The steps that repair a cluster.
+
+/** The dead nodes that must run again, so that the cluster decides. */
+export function lackingNodes(now: ClusterView, start: TryStart, wanted: Wanted = {}): readonly NodeView[] {
+  const counts = { client: 1, learner: 1, proposer: 1, acceptor: quorumOf(now), replica: quorumOf(now), ...wanted };
+  // A new log begins only once all its members have met.
+  const awaited = [...now.nodes.values()].flatMap(({ replica }) => replica?.nodesBlockingStart ?? []);
+  return (Object.keys(counts) as Role[]).flatMap((role) => {
+    const lack = (counts[role] ?? 0) - runningOf(role, now).length;
+    return deadOf(role, now, start)
+      .toReversed()
+      .filter(({ node }, index) => index < lack || awaited.includes(node));
+  });
+}
+
+export const restartOf = (node: NodeView | undefined): FirstStep =>
+  node === undefined ? null : `restart ${node.label} (r)`;
+
+/** The next step to a cluster that can decide. Loss and slow disks only delay it. */
+export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
+  const nodes = [...now.nodes.values()];
+  const wiped = nodes.find((node) => hasLostVote(node, now));
+  if (wiped !== undefined) return `start the run again (S): ${wiped.label} has lost its disk`;
+  const { rules = [], groups = [] } = now.faultSettings ?? {};
+  const isCut = groups.length > 0 || rules.some(({ lossRatio, isHeld }) => lossRatio === 1 || isHeld);
+  const isImpaired = nodes.some(({ nodeFaults }) => Object.keys(nodeFaults).some((name) => name !== 'slow-disk'));
+  if (isCut || isImpaired) return endFaults;
+  const paused = nodes.find(({ processState }) => processState === 'paused');
+  return paused === undefined ? restartOf(lackingNodes(now, start, wanted)[0]) : `resume ${paused.label} (z)`;
+}
+
+const endFaults = 'end the faults (H)';
+const goOn = 'go on (Z)';
+
+/** Like `stepToUse`, for a line whose result takes time. */
+export const stepToRun = (now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep =>
+  stepToUse(now, start, wanted) ?? (now.isPaused ? goOn : null);
+
+/** Like `stepToUse`, for an experiment with accepts. The user cannot deliver one that the network has lost. */
+export const stepToExperiment = (now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep =>
+  (now.faultSettings?.rules.length ?? 0) > 0 ? endFaults : stepToUse(now, start, wanted);
+
+export const stepToAwait = (what: string, { isPaused }: ClusterView): string => (isPaused ? goOn : `wait for ${what}`);
+
+// The accepts of a paused experiment.
+
+/** The replica that leads, or has led last. */
+export const lastLeaderOf = ({ logView, nodes }: ClusterView): NodeView | undefined =>
+  logView?.ballot == null ? undefined : nodes.get(nodeOfMemberId(logView.ballot.node));
+
+export function acceptsOf(now: ClusterView): Accepts {
+  const slot = now.typedCommand?.slot ?? Infinity;
+  const isOurs = (message: Message): boolean =>
+    message.type === 'accept'
+      ? message.decree === now.decree
+      : message.type === 'slot-accept' && message.first <= slot && slot < message.first + message.values.length;
+  const hasVoted = ({ acceptedProposal, replica }: NodeView): boolean =>
+    replica === null ? acceptedProposal !== null : (replica.lastAcceptedSlot ?? -1) >= slot;
+  const flights = [...(now.activity?.flights() ?? [])].filter(({ copies, message }) => copies > 0 && isOurs(message));
+  const others = [...now.nodes.values()].filter((node) => node !== lastLeaderOf(now));
+  return {
+    voters: others.filter(hasVoted),
+    receivers: others.filter((node) => !hasVoted(node) && flights.some(({ to }) => to === node.node)),
+  };
+}
+
+export const hasVotes = (now: ClusterView): boolean => acceptsOf(now).voters.length > 0;
+
+/** Suggests the last acceptor. A later line kills the first, which is the nearest to the proposers on the screen. */
+export function stepToDeliver(now: ClusterView): FirstStep {
+  const { voters, receivers } = acceptsOf(now);
+  return voters.length > 0 ? null : `deliver the accept for ${receivers.at(-1)?.label} (Enter)`;
+}
+
+export function deliveryLine(now: ClusterView): string {
+  const { voters, receivers } = acceptsOf(now);
+  return `Select the accept for ${(voters[0] ?? receivers.at(-1))?.label}, and deliver it (Enter).`;
+}
+
+/** Drops the accepts that are left after one was delivered. */
+export function stepToDrop(now: ClusterView): FirstStep {
+  const { receivers } = acceptsOf(now);
+  if (receivers.length === 0) return null;
+  return receivers.length === 1
+    ? `drop the accept for ${listed(receivers)} (Backspace)`
+    : `drop the accepts for ${listed(receivers)} (Backspace, twice)`;
+}
+
+// The wording of a line.
+
+export const listed = (nodes: readonly NodeView[]): string => formatList(nodes.map(({ label }) => label).sort());
+
+/** Joins the deeds that are left to do; those that are done are `false` or null. The "and" yields to the width. */
+export function lineOf(deeds: readonly (string | false | null)[], result?: string): string {
+  const left = deeds.filter((deed) => typeof deed === 'string');
+  const joinedBy = (and: string): string => {
+    const asked = left.length < 2 ? (left[0] ?? 'watch') : `${left.slice(0, -1).join(', ')}, ${and}${left.at(-1)}`;
+    return asSentence(result === undefined ? asked : `${asked}: ${result}`);
+  };
+  return widthOf(joinedBy('and ')) <= tryTextWidthMax ? joinedBy('and ') : joinedBy('');
+}
+
+/** Returns a line that names a value of the user's, which is cut to the room that is left. */
+export function lineNaming(value: string, lineWith: (named: string) => string): string {
+  const whole = truncate(value, tryTextWidthMax);
+  const surplus = widthOf(lineWith(whole)) - tryTextWidthMax;
+  return lineWith(surplus > 0 ? truncate(whole, widthOf(whole) - surplus) : whole);
+}
+
+/** Asks for a proposal while nodes are dead. If none is, it suggests a victim. */
+export const proposalWithout = (dead: readonly NodeView[], victim: string | undefined, result: string): string =>
+  dead.length > 0
+    ? lineOf([`with ${listed(dead)} dead, propose (p)`], result)
+    : lineOf([`select ${victim}`, 'kill it (X)', 'propose (p)'], result);
+
+/** The line with which a paused experiment begins. `proposal` is false once the user has proposed. */
+export const pausedLine = ({ isPaused }: ClusterView, proposal: string | false, goal: string): string =>
+  lineOf([!isPaused && 'pause (Z)', proposal, `step (Right) ${goal}`]);
+
+/** The next deed of `pausedLine`, for a later line that has lost what this one had set up. */
+export const pausedStep = ({ isPaused }: ClusterView, proposal: string | false): string =>
+  isPaused ? proposal || 'step (Right)' : 'pause (Z)';

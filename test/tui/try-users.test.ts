@@ -1,0 +1,153 @@
+/** Random users make moves of their own among the things to try. Doing what the row says must still lead to the end. */
+// @module-tag slow
+import { describe, expect, test } from 'vitest';
+import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
+import { type Random, seededRandom } from '../../src/faults/random.js';
+import { tryTextWidthMax } from '../../src/tui/state/tries.js';
+import { isAlive, type NodeView } from '../../src/views/trace/node-view.js';
+import { testSeeds } from '../seeds.js';
+import { widthOf } from './scene.js';
+import { deedsOf, openRun, type User } from './try-user.js';
+
+type Move = (user: User, random: Random) => Promise<string | null>;
+
+const pick = <Item>(items: readonly Item[], random: Random): Item | undefined => items[random.next() % items.length];
+
+const nodesOf = (user: User): readonly NodeView[] => [...user.cluster.nodes.values()];
+
+/** Picks a role first, so that eight clients do not outweigh three acceptors. */
+const atNode =
+  (key: string, isFit: (node: NodeView) => boolean): Move =>
+  async (user, random) => {
+    const nodes = nodesOf(user).filter(isFit);
+    const role = pick([...new Set(nodes.map(({ roles }) => roles[0]))], random);
+    const node = pick(
+      nodes.filter(({ roles }) => roles[0] === role),
+      random,
+    );
+    if (node !== undefined) await user.pressAt(node.label, key);
+    return node === undefined ? null : `${key} at ${node.label}`;
+  };
+
+const key =
+  (name: string): Move =>
+  async (user) => {
+    await user.press(name);
+    return name;
+  };
+
+const typed =
+  (opener: string, ...texts: readonly string[]): Move =>
+  async (user, random) => {
+    const text = pick(texts, random) ?? '';
+    await user.type(opener, text);
+    return `${opener} ${text}`;
+  };
+
+const values = ['tea', 'milk', '7', 'Zürich', '緑茶', 'a-rather-long-value-that-no-line-has-room-for'];
+const operations = [
+  ...['put name bob', 'get name', 'put B 7', 'get B', 'append log x', 'delete B', 'put 町 "green tea"'],
+  `put k ${values.at(-1)}`,
+];
+
+const propose: Move = async (user, random) => {
+  const hasClient = nodesOf(user).some(({ roles, processState }) => roles[0] === 'client' && processState === 'up');
+  const isStore = nodesOf(user).some(({ roles }) => roles[0] === 'replica');
+  return hasClient ? typed('p', ...(isStore ? operations : values))(user, random) : null;
+};
+
+/** Does the row's first deed that names a node, with another node of that role. */
+const withOtherNode: Move = async (user, random) => {
+  const deed = deedsOf(user.row()).find(({ words }) => /\b[alpr]\d+\b/.test(words));
+  const [named = ''] = /\b[alpr]\d+\b/.exec(deed?.words ?? '') ?? [];
+  const isAccept = deed?.words.includes('accept for') === true;
+  const waiting = [...(user.cluster.activity?.flights() ?? [])].filter(
+    ({ copies, message }) =>
+      copies > 0 &&
+      (message.type === 'slot-accept' || (message.type === 'accept' && message.decree === user.cluster.decree)),
+  );
+  const others = nodesOf(user).filter(
+    ({ label, node }) =>
+      label[0] === named[0] && label !== named && (!isAccept || waiting.some(({ to }) => to === node)),
+  );
+  const other = pick(others, random);
+  const isRefused = deed?.words.endsWith(' 0"') === true && other?.nodeFaults['slow-disk'] === undefined;
+  if (deed === undefined || other === undefined || isRefused || deed.words.includes(' and a')) return null;
+  const words = deed.words.replace(named, other.label);
+  await deedsOf(words)[0]?.run(user);
+  return words;
+};
+
+const ordinaryMoves = [
+  ...[atNode('X', isAlive), atNode('X', isAlive), atNode('r', (node) => !isAlive(node))],
+  ...[key('H'), propose, withOtherNode, withOtherNode],
+];
+
+/** With these, a user can go too far. */
+const hastyMoves = [key('Z'), key('right')];
+
+const otherMoves = [
+  ...[key('J'), key('J'), key('d'), atNode('z', isAlive), atNode('x', isAlive), atNode('r', isAlive)],
+  typed('L', '20', '100'),
+];
+
+/** Longer than any wait for a working cluster, also in slow motion and under loss. */
+const patienceMs = 400_000;
+
+async function followWithMoves(name: string, seed: number, moves: readonly Move[]): Promise<void> {
+  const random = seededRandom(seed);
+  const user = await openRun(name, { seed, isEarly: random.between(1, 4) === 1 });
+  const story: string[] = [];
+  const check = (holds: boolean, rule: string): void => {
+    if (!holds) expect.fail(`${rule}:\n${story.join('\n')}\n${user.row()}\n${user.secondRow()}`);
+  };
+  const hesitate = () => user.wait(pick([0, 0, 300, 1_500, 20_000], random));
+  const movePercent = random.between(20, 80);
+  let [movesLeft, mayMiss] = [4, false];
+  await hesitate();
+  while (!user.row().startsWith('✓ Done')) {
+    const row = user.row();
+    check(story.push(row) < 150, 'obeying goes round in circles');
+    check(mayMiss || !row.startsWith('Missed'), 'a user who obeys has not missed anything');
+    check(widthOf(row) <= 'Try 1/8 '.length + tryTextWidthMax && !/undefined|null/.test(row), 'the row can be read');
+    if (movesLeft > 0 && random.between(1, 100) <= movePercent) {
+      const move = pick(moves, random) ?? propose;
+      const done = await move(user, random);
+      if (done !== null) story.push(`    own move ${movesLeft--}: ${done}`);
+      mayMiss ||= hastyMoves.includes(move);
+      // Whoever has ended a pause and then hesitates has gone too far.
+      await hesitate();
+      continue;
+    }
+    const deeds = deedsOf(row);
+    const wasBlocked = user.secondRow().includes('BLOCKED');
+    // Some users do all that the row says at once, and some read it again after each key.
+    const isAtOnce = random.between(0, 1) === 0 || /^when it/i.test(deeds[0]?.words ?? '');
+    for (const deed of isAtOnce ? deeds : deeds.slice(0, 1)) await deed.run(user);
+    if (deeds.at(-1)?.words.toLowerCase() === 'step (right)') continue;
+    // A value that has lost to an earlier one must be proposed again.
+    const hasLost = (): boolean => deeds.length > 0 && user.cluster.typedValue?.outcome?.lostReason != null;
+    for (let waitedMs = 0; user.row() === row && !hasLost(); waitedMs += 100 + waitedMs / 10) {
+      check(waitedMs < patienceMs, 'obeying leads on');
+      await user.wait(100 + waitedMs / 10);
+    }
+    const isBlocked = !wasBlocked && !user.cluster.isPaused && user.secondRow().includes('BLOCKED');
+    check(
+      !isBlocked || /nothing is decided|blocks|value that waits/.test(row + user.row()),
+      'a line that stops the cluster says so',
+    );
+    await hesitate();
+  }
+  check(user.store.facts.verdict.state !== 'violated', 'Paxos is safe');
+}
+
+const seedCount = Number(process.env.N ?? 12);
+describe.each(presetsWithTries.map(({ name }) => name))('%s', (name) => {
+  test.each(testSeeds(seedCount))('after four ordinary moves, obeying reaches Done without Missed (seed %i)', (seed) =>
+    followWithMoves(name, seed, ordinaryMoves),
+  );
+
+  test.each(testSeeds(seedCount / 2))('after skips, pauses and other faults, obeying reaches Done (seed %i)', (seed) =>
+    followWithMoves(name, seed, [...ordinaryMoves, ...hastyMoves, ...otherMoves]),
+  );
+});
