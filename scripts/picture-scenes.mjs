@@ -37,7 +37,7 @@ export const scenes = [
 ];
 
 /**
- * Only a3 votes for tea, and its proposer dies. The user proposes milk, and the next proposer must adopt tea.
+ * Only a5 votes for tea, and its proposer dies. The user proposes milk, and the next proposer must adopt tea.
  * @type {Script}
  */
 async function adoptTea({ shows, press, type, film }, save) {
@@ -55,15 +55,15 @@ async function adoptTea({ shows, press, type, film }, save) {
   await step(right, /p0 wants tea/);
   await step(right, /a3, a4 and a5 promise/);
   await step(right, /proposes tea/);
-  await step(down, /Enter deliver/);
-  await step('\r', /a3 votes for tea/);
+  await type(Array(2).fill(down), 300);
+  await step(down, /p0 to a5: accept/);
+  await step('\r', /a5 votes for tea/);
   await step(backspace, /7 messages wait/);
   await step(backspace, /6 messages wait/);
   await step('X', /r restart p0/);
-  // Four nodes and the five waiting votes of a3 lie between p0 and a5.
-  await type(Array(10).fill(down), 300);
-  await shows(/X kill a5/);
-  await step('X', /r restart a5/);
+  await type(Array(3).fill(down), 300);
+  await shows(/X kill a3/);
+  await step('X', /r restart a3/);
   await type('pmilk', 350);
   await step('\r', /asks p1 for milk/);
   await step(right, /p1 wants milk/);

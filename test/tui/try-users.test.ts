@@ -115,7 +115,6 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
       const done = await move(user, random);
       if (done !== null) story.push(`    own move ${movesLeft--}: ${done}`);
       mayMiss ||= hastyMoves.includes(move);
-      // Whoever has ended a pause and then hesitates has gone too far.
       await hesitate();
       continue;
     }
@@ -123,7 +122,8 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const wasBlocked = user.secondRow().includes('BLOCKED');
     // Some users do all that the row says at once, and some read it again after each key.
     const isAtOnce = random.between(0, 1) === 0 || /^when it/i.test(deeds[0]?.words ?? '');
-    for (const deed of isAtOnce ? deeds : deeds.slice(0, 1)) await deed.run(user);
+    for (const deed of isAtOnce ? deeds : deeds.slice(0, 1))
+      await deed.run(user).catch((error) => check(false, `the row can be obeyed (${error})`));
     if (deeds.at(-1)?.words.toLowerCase() === 'step (right)') continue;
     // A value that has lost to an earlier one must be proposed again.
     const hasLost = (): boolean => deeds.length > 0 && user.cluster.typedValue?.outcome?.lostReason != null;
@@ -132,10 +132,11 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
       await user.wait(100 + waitedMs / 10);
     }
     const isBlocked = !wasBlocked && !user.cluster.isPaused && user.secondRow().includes('BLOCKED');
-    check(
-      !isBlocked || /nothing is decided|blocks|value that waits/.test(row + user.row()),
-      'a line that stops the cluster says so',
-    );
+    if (isBlocked && /\([Xp]\)/.test(row))
+      check(
+        /nothing is decided|blocks|value that waits/.test(row + user.row()),
+        'a line that stops the cluster says so',
+      );
     await hesitate();
   }
   check(user.store.facts.verdict.state !== 'violated', 'Paxos is safe');

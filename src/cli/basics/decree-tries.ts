@@ -162,11 +162,10 @@ export const handleAccepts = (
   value: string,
   wanted: Wanted = {},
   stepBefore: (now: ClusterView) => FirstStep = () => null,
-): Pick<ThingToTry, 'needs' | 'setUp' | 'lasts' | 'isMissed'> => ({
+): Pick<ThingToTry, 'needs' | 'setUp' | 'isMissed'> => ({
   needs: stepToUse,
   setUp: (now, start) => stepToAccepts(value, wanted, now, start) ?? stepBefore(now),
-  lasts: (now) => !now.isPaused && isAtAccepts(now) && mayBeDecided(now),
-  isMissed: (now) => acceptsOf(now).voters.length > 1,
+  isMissed: (now) => !now.isPaused || acceptsOf(now).voters.length > 1,
 });
 
 // One vote, which is no quorum.

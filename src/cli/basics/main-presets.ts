@@ -218,7 +218,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           ...decrees.handleAccepts(''),
           text: decrees.oneVoteLine,
           fits: mayHandleAccepts(hasA1ToA3),
-          isDone: (now) => now.isPaused && decrees.stepsToOneVote(now).length === 0,
+          isDone: (now) => decrees.stepsToOneVote(now).length === 0,
         },
         {
           text: (now) => lineOf([now.isPaused && 'go on (Z)'], 'one vote is no quorum, so p0 resends the accept'),
@@ -304,8 +304,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
             pausedLine(now, !slots.isNewWriteWaiting(now, start) && slots.lastProposal, 'to the accepts'),
           fits: mayOrphanVote,
           needs: slots.stepToNewWrite,
-          isDone: (now, start) =>
-            now.isPaused && slots.isNewWriteWaiting(now, start) && acceptsOf(now).receivers.length > 0,
+          isDone: (now, start) => now.isPaused && slots.isNewWriteWaiting(now, start) && slots.isAtAccepts(now),
         },
         { ...slots.handleAccepts(), text: deliveryLine, fits: mayOrphanVote, isDone: hasVotes },
         {

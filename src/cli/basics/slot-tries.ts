@@ -55,6 +55,9 @@ function isCommandWaiting(now: ClusterView): boolean {
 
 const isWriteWaiting = (now: ClusterView): boolean => isCommandWaiting(now) && !isRead(now);
 
+/** The accepts of two commands would be hard to tell apart. */
+const isOnlyCommand = ({ requests }: ClusterView): boolean => requests.typedWaiting.length <= 1;
+
 export const isNewWriteWaiting = (now: ClusterView, start: TryStart): boolean =>
   hasTyped(now, start) && isWriteWaiting(now);
 
@@ -151,7 +154,7 @@ export const lastProposal = 'propose "put B 3" (p)';
 
 /** The experiment needs all replicas, a leader, and no other command under way. */
 function stepToFreeLog(now: ClusterView, start: TryStart, isOwnWriteWaiting: boolean): FirstStep {
-  const isBusy = isCommandWaiting(now) && (!isOwnWriteWaiting || hasVotes(now));
+  const isBusy = isCommandWaiting(now) && (!isOwnWriteWaiting || !isOnlyCommand(now) || hasVotes(now));
   return (
     stepToExperiment(now, start, { replica: 3 }) ??
     (now.leader === null ? stepToAwait('a leader', now) : null) ??
@@ -162,10 +165,12 @@ function stepToFreeLog(now: ClusterView, start: TryStart, isOwnWriteWaiting: boo
 export const stepToNewWrite = (now: ClusterView, start: TryStart): FirstStep =>
   stepToFreeLog(now, start, isNewWriteWaiting(now, start));
 
-function isAtAccepts(now: ClusterView): boolean {
+export function isAtAccepts(now: ClusterView): boolean {
   const { voters, receivers } = acceptsOf(now);
   return (
-    now.typedCommand?.isDecided === false && (voters.length === 1 || (voters.length === 0 && receivers.length > 0))
+    now.typedCommand?.isDecided === false &&
+    isOnlyCommand(now) &&
+    (voters.length === 1 || (voters.length === 0 && receivers.length > 0))
   );
 }
 
@@ -178,13 +183,12 @@ export const stepToAccepts = (now: ClusterView, start: TryStart): FirstStep =>
 /** What the lines share that deal with the waiting accepts. `stepBefore` leads through those of them that came before. */
 export const handleAccepts = (
   stepBefore: (now: ClusterView) => FirstStep = () => null,
-): Pick<ThingToTry, 'needs' | 'setUp' | 'lasts' | 'isMissed'> => ({
+): Pick<ThingToTry, 'needs' | 'setUp' | 'isMissed'> => ({
   // The followers will elect the next leader.
   needs: (now, start) =>
     restartOf(deadOf('replica', now, start).findLast((node) => node !== lastLeaderOf(now))) ?? stepToUse(now, start),
   setUp: (now, start) => stepToAccepts(now, start) ?? stepBefore(now),
-  lasts: (now) => !now.isPaused && isAtAccepts(now),
-  isMissed: (now) => acceptsOf(now).voters.length > 1 || now.typedCommand?.isDecided === true,
+  isMissed: (now) => !now.isPaused || acceptsOf(now).voters.length > 1 || now.typedCommand?.isDecided === true,
 });
 
 export function stepsToOrphanVote(now: ClusterView): readonly string[] {
