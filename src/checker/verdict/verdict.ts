@@ -108,6 +108,8 @@ export type Verdict = {
   readonly unknown: readonly string[];
   /** Whether the only reason for an unknown verdict is that the dashboard attached late and missed earlier events. */
   readonly isOnlyUnwatched: boolean;
+  /** Set if the only reason for an unknown verdict is that the answers of hosted programs left nothing to check. */
+  readonly isOnlyUntested?: true;
   /**
    * Set if the only reason for an unknown verdict is that the user chose to record no events (`trace: counters`), as
    * for a measurement. The output says so, but the exit code is 0.

@@ -34,6 +34,7 @@ export class Violations {
   readonly #unknown = new Set<string>();
   #unknownCount = 0;
   #unwatchedCount = 0;
+  #untestedCount = 0;
   /** The violations that rest on a long wait. A gap in the trace withdraws them, even if it shows only later. */
   #stalls: readonly Violation[] = [];
   readonly #nodesWithGap = new Set<NodeId | null>();
@@ -164,6 +165,12 @@ export class Violations {
     if (this.#unknown.size < unknownReasonsMax) this.#unknown.add(reason);
   }
 
+  /** The run gave the checks nothing to work on, such as a read that shows a write. The verdict becomes 'unknown'. */
+  addUntestedReason(reason: string): void {
+    this.#untestedCount++;
+    this.addUnknownReason(reason);
+  }
+
   /** A bound on memory or work has prevented a check. The verdict becomes 'unknown', unless it is so already. */
   addSkippedCheck(reason: string): void {
     if (this.unknownCount === 0) this.#unexplained.add(reason);
@@ -230,6 +237,11 @@ export class Violations {
   /** Whether the verdict is unknown only because the checker attached after the run had begun. */
   get isOnlyUnwatched(): boolean {
     return this.#unknownCount > 0 && this.#unwatchedCount === this.unknownCount;
+  }
+
+  /** Whether the verdict is unknown only because there was nothing to check. */
+  get isOnlyUntested(): boolean {
+    return this.#untestedCount > 0 && this.#untestedCount === this.unknownCount;
   }
 
   /** Number of reasons for an unknown verdict. May exceed the length of `unknownReasons`, which is capped. */

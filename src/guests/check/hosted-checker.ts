@@ -99,7 +99,7 @@ export class HostedRunChecker {
     const untested = this.#hasSuccess
       ? (this.#checker.untestedReason?.() ?? null)
       : 'no request succeeded, so there was nothing to check';
-    if (untested !== null && this.violations.violationCount === 0) this.violations.addUnknownReason(untested);
+    if (untested !== null && this.violations.violationCount === 0) this.violations.addUntestedReason(untested);
   }
 
   /**

@@ -39,7 +39,7 @@ Exit codes:
   1  a property is violated, or a node exited by itself
   2  bad usage, or no such program
   3  the nodes do not start or answer
-  4  the search tested nothing: no schedule finished, or no read showed a write
+  4  the verdict is unknown: a check gave up, or a search tested nothing
 `;
 
 export function addHuntCommand(

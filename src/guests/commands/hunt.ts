@@ -167,15 +167,17 @@ async function search(
     if (signal !== 'SIGPIPE') printNotice(soFar);
     return reportInterruption(signal);
   }
+  const unknownReason = hunt.givenUpReason ?? hunt.untestedReason;
+  const where = hunt.givenUpReason === null ? 'every schedule' : 'at least one schedule';
   const outcome =
     scheduleCount === 0
       ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
-      : hunt.untestedReason === null
+      : unknownReason === null
         ? `no property was violated: ${tried}`
-        : `safety is unknown: in every schedule, ${hunt.untestedReason}; ${tried}`;
+        : `safety is unknown: in ${where}, ${unknownReason}; ${tried}`;
   const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
   const text = `${outcome}\n${note}`;
-  const unknown = hunt.untestedReason === null ? {} : { unknown: [hunt.untestedReason] };
+  const unknown = unknownReason === null ? {} : { unknown: [unknownReason] };
   process.stdout.write(
     options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount, ...unknown }) : text,
   );
@@ -188,7 +190,7 @@ async function search(
         : 'a rare bug may show up only after thousands of tries';
     printNotice(`${why}; to search longer, use ${longer}`);
   }
-  return hunt.untestedReason === null ? exitCodes.success : exitCodes.verdictUnknown;
+  return unknownReason === null ? exitCodes.success : exitCodes.verdictUnknown;
 }
 
 /** Prints the failing schedule, and writes it to its file. Returns the exit code. */
@@ -235,8 +237,9 @@ async function repeat(
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
   const passedOver =
     left === 0 ? '' : `. The replay skipped ${steps}; this is normal if your program now sends different messages`;
-  printNotice(`no property was violated this time${passedOver}`);
-  return keepRecording(result, options, exitCodes.success);
+  const outcome = result.hasGivenUp ? `safety is unknown: ${result.unjudged[0]}` : 'no property was violated this time';
+  printNotice(`${outcome}${passedOver}`);
+  return keepRecording(result, options, result.hasGivenUp ? exitCodes.verdictUnknown : exitCodes.success);
 }
 
 /** Writes the recording to the `--record` file. Returns the exit code. */

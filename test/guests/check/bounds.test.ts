@@ -1,5 +1,6 @@
 /** A history that is too much for a checker is unknown. It does not pass. */
 import { expect, test } from 'vitest';
+import { hostedWorkloads } from '../../../src/schema/hosted-settings.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { verdictOf } from '../../checker/verdict-of.js';
 import { type Exchange, traceOf } from './exchanges.js';
@@ -48,4 +49,27 @@ test('over a million pairs of an empty read and an append that nobody read', { t
   expect(verdictOf(traceOf('txn-list-append', exchanges, [], 'serializable'))).toMatchObject(
     unknown('too many writes'),
   );
+});
+
+test.each([
+  ['txn-rw-register', 'w', null],
+  ['txn-list-append', 'append', []],
+] as const)('in %s, a stale read of a key that got the same value twice', (workload, verb, nothing) => {
+  const exchanges = [
+    [verb, 1, 5],
+    [verb, 1, 5],
+    ['r', 1, nothing],
+  ].map(
+    (step): Exchange => [
+      { type: 'txn', txn: [step] },
+      { type: 'txn_ok', txn: [step] },
+    ],
+  );
+  const verdict = verdictOf(traceOf(workload, exchanges));
+  expect(verdict).toMatchObject(unknown('the value 5 was written to it twice'));
+  expect(verdict.isOnlyUntested).toBeUndefined();
+});
+
+test.each(hostedWorkloads)('a run of %s without a request had merely nothing to check', (workload) => {
+  expect(verdictOf(traceOf(workload, []))).toMatchObject({ state: 'unknown', isOnlyUntested: true });
 });

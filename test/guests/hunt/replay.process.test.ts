@@ -1,0 +1,32 @@
+/** What `hunt --replay` says and exits with, if it finds no violation. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { run } from '../../cli/program.js';
+
+const counter = fileURLToPath(new URL('fixtures/drifting-counter.mjs', import.meta.url));
+
+function replay(steps: readonly string[], ...options: string[]) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-hunt-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = path.join(folder, 'schedule.txt');
+  writeFileSync(file, ['cluster nodes=1 workload=g-counter', ...steps].join('\n'));
+  return run('hunt', '--bin', counter, '--replay', file, ...options);
+}
+
+const additions = Array.from({ length: 20 }, (_, at) => `ask c1->n0 {"type":"add","delta":${2 << at}}`);
+
+test('a replay whose check gave up exits with 4', async () => {
+  const { code, stdout, stderr } = await replay([...additions, 'read-all'], '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ violation: null, unknown: [expect.stringContaining('too many add')] });
+  expect(stderr).toMatch(/^paxos-tui: safety is unknown: too many add/);
+  expect(code).toBe(4);
+});
+
+test('a replay that had nothing to check exits with 0', async () => {
+  const { code, stdout } = await replay(additions, '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ violation: null, unknown: [expect.stringContaining('nothing to check')] });
+  expect(code).toBe(0);
+});
