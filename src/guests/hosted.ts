@@ -17,7 +17,13 @@ export type { HostedRunPlan } from './session/plan.js';
 // For the command `hunt`, which searches for a sequence of events that makes the user's programs fail.
 export { type FailedSchedule, Hunt, type PlayedSchedule } from './hunt/hunt.js';
 export { timerMsMax } from './hunt/timing.js';
-export { type ReadSchedule, readSchedule, scheduleJson, scheduleText } from './hunt/schedule-file.js';
+export {
+  type ReadSchedule,
+  readSchedule,
+  scheduleJson,
+  scheduleText,
+  unknownNameProblems,
+} from './hunt/schedule-file.js';
 
 // The exports below are for src/guests/course. Its programs exchange UDP datagrams instead of JSON lines.
 export { HostedNetwork } from './clients/network.js';

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   type FailedSchedule,
+  type HostedRunPlan,
   Hunt,
   type PlayedSchedule,
   type ReadSchedule,
@@ -10,6 +11,7 @@ import {
   scheduleJson,
   scheduleText,
   timerMsMax,
+  unknownNameProblems,
 } from '../hosted.js';
 import type { ConsistencyModel, HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../system/line-file.js';
@@ -85,7 +87,7 @@ export async function runHuntCommand(
   const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
   try {
     if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
-    const end = await Promise.race([repeat(hunt, own, options, schedule), interruption.firstSignal]);
+    const end = await Promise.race([repeat(hunt, own, options, schedule, plan), interruption.firstSignal]);
     return typeof end === 'number' ? end : reportInterruption(end);
   } finally {
     await hunt.close();
@@ -228,15 +230,18 @@ async function repeat(
   own: HuntCommandOptions,
   options: RunOptions,
   schedule: ReadSchedule,
+  plan: HostedRunPlan,
 ): Promise<number> {
   const result = await hunt.replay(schedule.commands.map((command) => ({ command })));
   const left = schedule.commands.length - result.played.length;
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);
+  const problems = unknownNameProblems(schedule, plan);
+  for (const problem of new Set(problems)) printNotice(`${own.replay}: a step was skipped, since ${problem}`);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
-  const passedOver =
-    left === 0 ? '' : `. The replay skipped ${steps}; this is normal if your program now sends different messages`;
+  const excuse = problems.length === 0 ? '; this is normal if your program now sends different messages' : '';
+  const passedOver = left === 0 ? '' : `. The replay skipped ${steps}${excuse}`;
   const outcome = result.hasGivenUp ? `safety is unknown: ${result.unjudged[0]}` : 'no property was violated this time';
   printNotice(`${outcome}${passedOver}`);
   return keepRecording(result, options, result.hasGivenUp ? exitCodes.verdictUnknown : exitCodes.success);

@@ -7,6 +7,7 @@ import type { MessageBody } from '../../schema/hosted-settings.js';
 import { requestRejected } from '../../schema/session.js';
 import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
 import { parseProcessCommand } from '../../faults/grammar/process-command.js';
+import { oddQuoteReason, printable } from '../../views/words/printable.js';
 
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */
@@ -51,7 +52,10 @@ export function formatHuntCommand(command: HuntCommand): string {
   }
 }
 
-/** Formats a schedule as text. `about` contains lines for the comment at the top. */
+/**
+ * Formats a schedule as text. `about` contains lines for the comment at the top. A line break in a program's words is
+ * escaped, or what follows it could be read as a step.
+ */
 export function formatSchedule(
   about: readonly string[],
   { workload, nodeCount }: HuntSetting,
@@ -63,8 +67,8 @@ export function formatSchedule(
     ...played.map(({ command, answer }) => [formatHuntCommand(command), '----', ...answer]),
     ['verdict', '----', ...verdict],
   ];
-  const comment = about.map((line) => `# ${line}\n`).join('');
-  return `${comment}${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  const comment = about.map((line) => `# ${printable(line)}\n`).join('');
+  return `${comment}${blocks.map((lines) => lines.map(printable).join('\n')).join('\n\n')}\n`;
 }
 
 export type ParsedSchedule =
@@ -74,17 +78,18 @@ export type ParsedSchedule =
 const stepForms =
   '"ask CLIENT->NODE JSON", "deliver FROM->TO", "lose FROM->TO", "kill NODE", "restart NODE", "wait" and "read-all"';
 
-/** Parses the commands of a schedule. Skips comments, and the recorded output after each `----` line. */
+/** Parses the commands of a schedule. Skips comments, and the recorded output from a `----` line to a blank one. */
 export function parseSchedule(text: string): ParsedSchedule {
   let setting: HuntSetting | null = null;
   const commands: HuntCommand[] = [];
   let isAnswer = false;
-  for (const [index, line] of text.split('\n').entries()) {
-    if (line.trim() === '') isAnswer = false;
-    else if (line.trim() === '----') isAnswer = true;
-    if (isAnswer || line.trim() === '' || line.startsWith('#') || line.trim() === 'verdict') continue;
+  const lines = text.split('\n').map((line) => line.trim());
+  for (const [index, line] of lines.entries()) {
+    if (line === '') isAnswer = false;
+    else if (line === '----') isAnswer = true;
+    if (line === '' || line.startsWith('#') || line === 'verdict' || (isAnswer && !isMeantAsStep(line))) continue;
     if (setting === null) {
-      const [, count, workload] = /^cluster nodes=(\d{1,3}) workload=([\w-]+)\s*$/.exec(line) ?? [];
+      const [, count, workload] = /^cluster nodes=(\d{1,3}) workload=([\w-]+)$/.exec(line) ?? [];
       if (count === undefined || workload === undefined)
         return {
           ok: false,
@@ -94,7 +99,7 @@ export function parseSchedule(text: string): ParsedSchedule {
       setting = { workload, nodeCount: Number(count) };
       continue;
     }
-    const command = parseCommand(line.trim(), setting);
+    const command = parseCommand(line, setting);
     if (!command.ok) return { ...command, line: index + 1 };
     commands.push(command.value);
   }
@@ -102,34 +107,43 @@ export function parseSchedule(text: string): ParsedSchedule {
   return { ok: true, setting, commands };
 }
 
+/**
+ * Whether the line begins like a step, or has a step's form with another first word, such as "kil n0". No recorded
+ * output does: "crash is violated: ..." is no command for a process.
+ */
+const isMeantAsStep = (line: string): boolean =>
+  parseFault(line) !== null ||
+  /^(?:ask|deliver|lose|drop|wait|read-all)(?:\s|$)/i.test(line) ||
+  /^[a-z]+\s+[nc]\d+\s*(?:->|$)/i.test(line);
+
+const parseFault = (line: string) =>
+  parseProcessCommand(line.split(/\s+/), ['kill', 'restart'], '"paxos-tui hunt" can only kill and restart nodes');
+
 function parseCommand(line: string, { nodeCount }: HuntSetting): ParseResult<HuntCommand> {
-  const fault = parseProcessCommand(
-    line.split(/\s+/),
-    ['kill', 'restart'],
-    '"paxos-tui hunt" can only kill and restart nodes',
-  );
-  if (fault !== null) {
-    if (!fault.ok) return fault;
-    const { action, name } = fault.value;
-    return Array.from({ length: nodeCount }, (_, id) => `n${id}`).includes(name)
-      ? parsedValue({ type: action, node: name })
-      : requestRejected(`there is no node ${name}; the nodes are n0 to n${nodeCount - 1}`);
-  }
-  const command = parseOtherCommand(line);
-  return command === null
-    ? requestRejected(`"${line}" is not a valid step; the steps are ${stepForms}`)
-    : parsedValue(command);
+  const fault = parseFault(line);
+  if (fault === null)
+    return parseOtherCommand(line) ?? requestRejected(`"${line}" is not a valid step; the steps are ${stepForms}`);
+  if (!fault.ok) return fault;
+  const { action, name } = fault.value;
+  return Array.from({ length: nodeCount }, (_, id) => `n${id}`).includes(name)
+    ? parsedValue({ type: action, node: name })
+    : requestRejected(`there is no node ${name}; the nodes are n0 to n${nodeCount - 1}`);
 }
 
-function parseOtherCommand(line: string): HuntCommand | null {
+function parseOtherCommand(line: string): ParseResult<HuntCommand> | null {
   const [, type = '', rest = ''] = /^(\S+)\s*(.*)$/.exec(line) ?? [];
-  if (type === 'wait' || type === 'read-all') return rest === '' ? { type } : null;
+  if (type === 'wait' || type === 'read-all') return rest === '' ? parsedValue({ type }) : null;
   const [, from, to, words = ''] = /^([\w-]+?) ?-> ?([\w-]+)\s*(.*)$/.exec(rest) ?? [];
   if (from === undefined || to === undefined) return null;
-  if (type === 'deliver' || type === 'lose') return { type, from, to, words };
-  if (type === 'drop') return { type: 'lose', from, to, words };
-  const body = type === 'ask' ? parseBody(words) : null;
-  return body === null ? null : { type: 'ask', client: from, node: to, body };
+  if (type === 'deliver' || type === 'lose') return parsedValue({ type, from, to, words });
+  if (type === 'drop') return parsedValue({ type: 'lose', from, to, words });
+  if (type !== 'ask') return null;
+  const body = parseBody(words);
+  if (body !== null) return parsedValue({ type, client: from, node: to, body });
+  if (oddQuoteReason(words) === null) return null;
+  return requestRejected(
+    `expected a request in JSON, found ${words}; use only straight double quotes, as in {"type":"read","key":1}`,
+  );
 }
 
 function parseBody(text: string): MessageBody | null {

@@ -1,7 +1,8 @@
 /** Reads the file of a schedule, and formats a played schedule as text or JSON. */
 import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
-import { printable } from '../../views/words/printable.js';
+import { type HostedRunPlan, presetOfPlan } from '../session/plan.js';
+import { formatList } from '../../views/words/words.js';
 import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
 import type { PlayedSchedule } from './hunt.js';
 
@@ -24,6 +25,22 @@ export function readSchedule(file: string): ReadSchedule | string {
     : { ...setting, workload, commands };
 }
 
+/** Returns a sentence for each step that names a client or node which the cluster lacks. No program can change that. */
+export function unknownNameProblems({ commands }: ReadSchedule, plan: HostedRunPlan): readonly string[] {
+  const { names = [], clients, guests } = presetOfPlan(plan).configuration;
+  const problem = (name: string, kind: string, ids: readonly number[] = []): string | null => {
+    const known = ids.flatMap((id) => names[id] ?? []);
+    return known.includes(name) ? null : `there is no ${kind} ${name}, only ${formatList(known)}`;
+  };
+  const peers = [...(guests?.nodes ?? []), ...(guests?.services ?? [])];
+  return commands.flatMap((command) => {
+    if (command.type === 'ask')
+      return problem(command.client, 'client', clients) ?? problem(command.node, 'node', guests?.nodes) ?? [];
+    if (command.type !== 'deliver' && command.type !== 'lose') return [];
+    return problem(command.from, 'node or service', peers) ?? problem(command.to, 'node or service', peers) ?? [];
+  });
+}
+
 /** Formats a schedule as it is printed and saved: the lines in `about`, the commands, and the verdict. */
 export function scheduleText(
   about: readonly string[],
@@ -38,7 +55,7 @@ export function scheduleText(
     failure === null
       ? open
       : [`${failure.property} is violated: ${failure.text}`, ...failure.evidence.map((each) => `  ${each}`)];
-  return `${formatSchedule(about, setting, played, verdict).trimEnd().split('\n').map(printable).join('\n')}\n`;
+  return formatSchedule(about, setting, played, verdict);
 }
 
 /** Formats the result as one line for `--json`. `steps` lists each command of the schedule with its answer. */

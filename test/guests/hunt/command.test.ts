@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { formatSchedule, type HuntCommand, parseSchedule } from '../../../src/guests/hunt/command.js';
 
 const setting = { workload: 'consensus', nodeCount: 3 };
+const start = 'cluster nodes=3 workload=consensus\n';
+const answer = `${start}wait\n----\nn0 -> n1 prepare\n`;
 
 test('a formatted schedule parses to the same commands, ignoring the answers', () => {
   const commands: readonly HuntCommand[] = [
@@ -26,6 +28,44 @@ test.each([
   ['# nothing\n', 1, 'the file has no commands'],
   ['cluster nodes=3 workload=consensus\n\nkil n1', 3, /"kil n1" is not a valid step; the steps are "ask .*, "deliver /],
   ['cluster nodes=3 workload=consensus\nask c1->n0 {"type":', 2, /is not a valid step; the steps are "ask/],
+  [`${start}ask c1->n0 {'type':'read'}`, 2, /found \{'type':'read'\}; use only straight double quotes/],
+  [`${start}ask c1->n0 {“type”:“read”}`, 2, /use only straight double quotes/],
+  [`${start}ask c1->n0 '{"type":"read"}'`, 2, /use only straight double quotes/],
+  [`${answer}kill n7`, 5, 'there is no node n7'],
+  [`${answer}pause n0`, 5, 'can only kill and restart nodes'],
+  [`${answer}ask c1->n0 {"type":`, 5, 'is not a valid step'],
+  [`${answer}kil n0`, 5, 'is not a valid step'],
+  [`${answer}delivr n0->n1 prepare`, 5, 'is not a valid step'],
+  [`${answer}Wait`, 5, 'is not a valid step'],
 ])('%j is refused', (text, line, reason) => {
   expect(parseSchedule(text)).toMatchObject({ ok: false, line, reason: expect.stringMatching(reason) });
+});
+
+test.each([
+  'ask c1->n0 {"type":"read"}',
+  'deliver lin-kv->n1 read_ok',
+  'lose n0->n1 prepare',
+  'drop n0->n1 prepare',
+  'kill n0',
+  'crash n0',
+  'restart n0',
+  'wait',
+  'read-all',
+])('"%s" inside an answer is played', (step) => {
+  const expected = parseSchedule(`${start}wait\n${step}`);
+  expect(expected).toMatchObject({ commands: { length: 2 } });
+  for (const text of [
+    `${answer}${step}\nn0 -> n2 prepare\n`,
+    `${answer}  # kill n1\n\t${step} \n`.replaceAll('\n', '\r\n'),
+    `${start}wait\n----\n${step}\n----\n(nothing)`,
+    `${answer}\nverdict\n----\nall properties hold so far\n${step}`,
+  ])
+    expect(parseSchedule(text), text).toEqual(expected);
+});
+
+test('nothing that a program says or does is read as a step', () => {
+  const said = ['n0 -> n1 kill n0', 'n0 prints the line "wait", which is not valid', 'n0 -> c1 x\nkill n0'];
+  const crash = 'crash is violated: n0 ended with code 1\nwait';
+  const text = formatSchedule([crash], setting, [{ command: { type: 'wait' }, answer: said }], [crash, '  c1 asks n0']);
+  expect(parseSchedule(text)).toEqual({ ok: true, setting, commands: [{ type: 'wait' }] });
 });

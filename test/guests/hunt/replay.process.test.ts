@@ -30,3 +30,16 @@ test('a replay that had nothing to check exits with 0', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ violation: null, unknown: [expect.stringContaining('nothing to check')] });
   expect(code).toBe(0);
 });
+
+test('a client or node that does not exist is named, and its step is skipped', async () => {
+  const read = '{"type":"read"}';
+  const steps = [`ask c6->n0 ${read}`, `ask c1->n1 ${read}`, 'deliver lin-kv->n7 read_ok'];
+  const { code, stderr } = await replay([...steps, 'ask c5->n0 {"type":"add","delta":1}']);
+  expect(stderr).toContain(
+    'schedule.txt: a step was skipped, since there is no client c6, only c1, c2, c3, c4 and c5\n',
+  );
+  expect(stderr).toContain('there is no node n1, only n0\n');
+  expect(stderr).toContain('there is no node or service n7, ');
+  expect(stderr).toMatch(/skipped 3 of 4 saved steps\n$/);
+  expect(code).toBe(0);
+});
