@@ -23,7 +23,7 @@ import { StandaloneControl, StandaloneNodes } from './standalone-control.js';
 import type { WebSocketHub } from '../cluster/hub/hub.js';
 import { RecordedRun, type RecordedRunOptions } from '../cluster/recorded-run.js';
 import { Teardown } from '../cluster/run/teardown.js';
-import { errorReason, errorReasonWithPath } from '../system/system-reason.js';
+import { awaitErrorReason, errorReason, errorReasonWithPath } from '../system/system-reason.js';
 import type { RemoteAccess } from './hosts/hosts.js';
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -79,7 +79,7 @@ export async function startStandaloneSession(
     return { ok: false, otherDashboard: other };
   } catch (error) {
     await teardown.run();
-    return { ok: false, reason: `cannot attach to this cluster: ${errorReasonWithPath(error)}` };
+    return { ok: false, reason: `cannot attach to this cluster: ${await awaitErrorReason(error)}` };
   }
 }
 

@@ -1,4 +1,5 @@
 /** Copies text with the programs that know whether they succeeded: the system's own, and tmux. */
+import { tryStart } from './start-process.js';
 import { childProcessFolder } from './working-folder.js';
 
 type CopyProgram = { readonly command: readonly [string, ...string[]]; readonly encoding?: 'utf16le' };
@@ -62,18 +63,20 @@ async function copyWithFirst(programs: readonly CopyProgram[], text: string): Pr
   for (const { command, encoding } of programs) {
     const [program, ...words] = command;
     const { execa } = await import('execa'); // Loaded here, since the first screen does not need it.
-    const { failed } = await execa(program, words, {
-      cwd: childProcessFolder(),
-      input: Buffer.from(text, encoding),
-      // pbcopy takes the encoding from the locale.
-      env: program === 'pbcopy' ? { LC_ALL: 'en_US.UTF-8' } : {},
-      // On Linux, a child of the program stays to serve the clipboard, and would hold a pipe open.
-      stdout: 'ignore',
-      stderr: 'ignore',
-      timeout: 5_000,
-      reject: false,
-    });
-    if (!failed) return true;
+    const { child } = tryStart(() =>
+      execa(program, words, {
+        cwd: childProcessFolder(),
+        input: Buffer.from(text, encoding),
+        // pbcopy takes the encoding from the locale.
+        env: program === 'pbcopy' ? { LC_ALL: 'en_US.UTF-8' } : {},
+        // On Linux, a child of the program stays to serve the clipboard, and would hold a pipe open.
+        stdout: 'ignore',
+        stderr: 'ignore',
+        timeout: 5_000,
+        reject: false,
+      }),
+    );
+    if (child !== null && !(await child).failed) return true;
   }
   return false;
 }

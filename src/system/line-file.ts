@@ -1,7 +1,7 @@
 /** Writes lines to a file. If the disk becomes full, the file keeps all complete lines that fit. */
 import { closeSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { errorReason } from './system-reason.js';
-import { deletedFolderReason, isInDeletedFolder } from './working-folder.js';
+import { relativePathProblem } from './working-folder.js';
 
 type LineFileOptions = {
   /** True to replace an existing file. If false, an existing file makes the write fail. */
@@ -78,8 +78,8 @@ export class LineFile {
 /** Explains why a write failed, in words that tell the user what to do. */
 export function writeErrorReason(error: unknown): string {
   const { code, path } = error as NodeJS.ErrnoException;
-  if (code === 'ENOENT' && path !== undefined && isInDeletedFolder(path))
-    return `${deletedFolderReason}; name a file in another folder, with its whole path`;
+  const problem = path !== undefined && (code === 'ENOENT' || code === 'EACCES') ? relativePathProblem(path) : null;
+  if (problem !== null) return `${problem}; name a file in another folder, with its whole path`;
   if (code === 'EEXIST') return 'the file already exists; choose another name';
   if (code === 'EACCES') return 'you have no write permission';
   if (code === 'ENOSPC') return 'the disk is full';

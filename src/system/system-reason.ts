@@ -1,6 +1,6 @@
 /** Describes errors of the operating system in words, such as "permission denied" for EACCES. */
 import { getSystemErrorMap } from 'node:util';
-import { deletedFolderReason } from './working-folder.js';
+import { folderErrorReason } from './working-folder.js';
 
 /**
  * Describes a system error, such as "permission denied", without naming the file or address. Use it if your own message
@@ -9,7 +9,7 @@ import { deletedFolderReason } from './working-folder.js';
 export function errorReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code, errno } = error as NodeJS.ErrnoException;
-  if (isWorkingFolderError(error)) return `${deletedFolderReason}; change to another one with cd`;
+  if (isWorkingFolderError(error)) return `${folderErrorReason(error)}; change to another one with cd`;
   if (code === 'EISDIR') return 'it is a folder'; // Clearer than "illegal operation on a directory".
   const words = errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1];
   return words ?? error.message;
@@ -22,8 +22,30 @@ export function errorReasonWithPath(error: unknown): string {
   return errno === undefined || place === undefined ? errorReason(error) : `${errorReason(error)} (${place})`;
 }
 
-/** Whether Node.js was asked for the path of the working folder, which has been deleted. */
-export function isWorkingFolderError(error: unknown): boolean {
-  const { code, syscall } = Object(error) as NodeJS.ErrnoException;
-  return code === 'ENOENT' && syscall === 'uv_cwd';
+/** Whether Node.js was asked for the path of the working folder, which has been deleted or cannot be entered. */
+export const isWorkingFolderError = (error: unknown): boolean =>
+  (Object(error) as NodeJS.ErrnoException).syscall === 'uv_cwd' && folderErrorReason(error) !== null;
+
+/** Describes why the system started no process, and what to do if one of its limits is the cause. */
+export function startFailureReason(error: unknown): string {
+  const { code } = Object(error) as NodeJS.ErrnoException;
+  if (code === 'EMFILE') return `${errorReason(error)}; raise the limit that "ulimit -n" shows`;
+  if (code === 'EAGAIN') return `${errorReason(error)}; end other programs, or raise the limit that "ulimit -u" shows`;
+  return errorReason(error);
 }
+
+/** The system started no process. `failure` is its error or its reason, which comes later (see start-process.ts). */
+export class StartError extends Error {
+  constructor(
+    message: string,
+    readonly failure: Promise<unknown>,
+  ) {
+    super(message);
+  }
+}
+
+/** Like `errorReasonWithPath`, but waits for the system's reason if the error is a `StartError`. */
+export const awaitErrorReason = async (error: unknown): Promise<string> =>
+  error instanceof StartError
+    ? `${error.message}: ${startFailureReason(await error.failure)}`
+    : errorReasonWithPath(error);

@@ -8,7 +8,7 @@ import { internalErrorText } from '../../system/internal-error.js';
 import { canSendSignals } from '../../system/platform.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { printNotice } from './say.js';
-import { errorReason, isWorkingFolderError } from '../../system/system-reason.js';
+import { awaitErrorReason, errorReason, isWorkingFolderError, StartError } from '../../system/system-reason.js';
 
 export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
@@ -34,16 +34,22 @@ let terminalDescriptors: readonly number[] = [];
 
 const isTerminalGone = (): boolean => terminalDescriptors.some((descriptor) => !isatty(descriptor));
 
+function exitWithReason(reason: string): never {
+  process.once('exit', () => printNotice(reason));
+  exitProcess(exitCodes.badInput);
+}
+
 /**
- * Exits after an internal error, or one in the user's code. The error is printed by the last `exit` listener, after the
- * dashboard has restored the terminal.
+ * Exits after an internal error, one in the user's code, or a refusal of the system. The error is printed by the last
+ * `exit` listener, after the dashboard has restored the terminal.
  */
-export function exitWithError(error: unknown): never {
-  if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
-  if (isWorkingFolderError(error)) {
-    process.once('exit', () => printNotice(errorReason(error)));
-    exitProcess(exitCodes.badInput);
+export function exitWithError(error: unknown): void {
+  if (error instanceof StartError) {
+    void awaitErrorReason(error).then(exitWithReason);
+    return;
   }
+  if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
+  if (isWorkingFolderError(error)) exitWithReason(errorReason(error));
   const isTheirs = isUserCodeError(error);
   process.once('exit', () => {
     printNotice(isTheirs ? error.message.replaceAll(/\s*\n\s*/g, ' ') : `internal error: ${internalErrorText(error)}`);

@@ -2,7 +2,10 @@
  * Controls the guard (guard.sh), a small sh process. If paxos-tui is killed, the guard ends all processes of the run
  * and removes the run's folder. On Windows, the guard is guard-main.ts.
  */
+import type { Writable } from 'node:stream';
 import { guardShell, spawnGuard } from '../../system/guard-process.js';
+import { tryStart } from '../../system/start-process.js';
+import { StartError } from '../../system/system-reason.js';
 import type { KernelDropRule } from './kernel-loss.js';
 
 export type OrphanGuard = {
@@ -27,8 +30,7 @@ export type OrphanGuard = {
 };
 
 /**
- * Starts the guard, the process that cleans up if paxos-tui is killed. Throws a one-sentence error if it cannot
- * be started.
+ * Starts the guard, the process that cleans up if paxos-tui is killed. Throws a `StartError` if it cannot be started.
  */
 export function startOrphanGuard(options: {
   readonly guardPath: string;
@@ -42,11 +44,11 @@ export function startOrphanGuard(options: {
   readonly onUnexpectedExit: () => void;
 }): OrphanGuard {
   const terminalDescriptor = options.attachTerminal && process.stdout.isTTY ? process.stdout.fd : null;
-  // If the start fails, the process has no id.
-  const child = spawnGuard({ ...options, terminalDescriptor }).on('error', () => {});
-  const { stdin, pid } = child;
-  if (pid === undefined || stdin === null)
-    throw new Error(`could not run ${guardShell}, which paxos-tui needs to clean up after a run`);
+  const start = tryStart(() => spawnGuard({ ...options, terminalDescriptor }));
+  if (start.child === null)
+    throw new StartError(`could not run ${guardShell}, which paxos-tui needs to clean up after a run`, start.failure);
+  const { child, pid } = start;
+  const stdin = child.stdin as Writable;
   let isDone = false;
   const gone = new Promise<void>((resolve) => {
     child.once('exit', () => {

@@ -3,6 +3,9 @@
  * own network namespace if the user may create one, and otherwise uses this machine's network.
  */
 import { execa } from 'execa';
+import { tryStart } from '../../system/start-process.js';
+import { startFailureReason } from '../../system/system-reason.js';
+import { childProcessFolder } from '../../system/working-folder.js';
 import { localAddresses } from '../../system/local-addresses.js';
 import { userId } from '../../schema/discovery-file.js';
 import {
@@ -99,26 +102,27 @@ const privateNetworkModes = (): readonly NetworkMode[] => [
 ];
 const hostNetworkMode: NetworkMode = { relayCommandPrefix: [], programCommandPrefix: () => [] };
 
-/** Starts the relay. Returns null if that is impossible. */
+/** Starts the relay. If that is impossible, returns the reason. */
 export async function startRelay(
   relayPath: string,
   places: readonly ProgramAddress[],
   handlers: RelayHandlers,
-): Promise<Relay | null> {
+): Promise<Relay | string> {
   const [asRoot, asUser] = privateNetworkModes();
-  const modes = [...(userId() === 0 ? [asRoot] : []), asUser, hostNetworkMode].flatMap((mode) => mode ?? []);
-  for (const mode of process.platform === 'linux' ? modes : [hostNetworkMode]) {
-    const relay = await tryStartRelay(mode, [relayPath, ...places.map(relayAddressOf)], handlers);
-    if (relay !== null) return relay;
+  const modes = [...(userId() === 0 ? [asRoot] : []), asUser].flatMap((mode) => mode ?? []);
+  const relayArguments = [relayPath, ...places.map(relayAddressOf)];
+  for (const mode of process.platform === 'linux' ? modes : []) {
+    const relay = await tryStartRelay(mode, relayArguments, handlers);
+    if (typeof relay !== 'string') return relay;
   }
-  return null;
+  return tryStartRelay(hostNetworkMode, relayArguments, handlers);
 }
 
 async function tryStartRelay(
   { relayCommandPrefix, programCommandPrefix }: NetworkMode,
   relayArguments: readonly string[],
   handlers: RelayHandlers,
-): Promise<Relay | null> {
+): Promise<Relay | string> {
   const [command = '', ...words] = [
     ...relayCommandPrefix,
     'sh',
@@ -128,7 +132,10 @@ async function tryStartRelay(
     process.execPath,
     ...relayArguments,
   ];
-  const child = execa(command, words, { detached: true, buffer: false, reject: false });
+  const options = { cwd: childProcessFolder(), detached: true, buffer: false, reject: false } as const;
+  const start = tryStart(() => execa(command, words, options));
+  if (start.child === null) return startFailureReason(await start.failure);
+  const { child, pid } = start;
   const { stdin, stdout, stderr } = child;
   // If `unshare` fails, the next mode is tried, and its complaint is of no use. Later errors are the relay's own.
   if (relayCommandPrefix.length === 0) stderr.pipe(process.stderr, { end: false });
@@ -150,8 +157,7 @@ async function tryStartRelay(
   });
   handlers.backpressure.throttle(stdout);
   const isMulticastLocal = await isReady;
-  const { pid } = child;
-  if (isMulticastLocal === null || pid === undefined) return null;
+  if (isMulticastLocal === null) return 'it ended before it was ready';
   if (relayCommandPrefix.length > 0) stderr.pipe(process.stderr, { end: false });
   void exited.then(() => {
     if (!isClosing) handlers.onUnexpectedExit();

@@ -201,7 +201,7 @@ class CourseSession {
       this.#onRelayOpened = resolve;
     });
     const places = this.#programs.nodes.map(({ address }) => address);
-    this.#relay = await startRelay(this.#relayPath, places, {
+    const relay = await startRelay(this.#relayPath, places, {
       backpressure: this.#run.backpressure,
       onEvent: (event) => this.#handleRelayEvent(event),
       onDatagram: (datagram) => this.#handleDatagram(datagram),
@@ -211,9 +211,10 @@ class CourseSession {
           "paxos-tui's message relay has exited, so your programs can no longer reach each other",
         ),
     });
+    this.#relay = typeof relay === 'string' ? null : relay;
     if (this.#run.isClosed) return null;
     if (this.#relay === null)
-      return failed('cannot start the helper process that passes messages between the programs');
+      return failed(`cannot start the helper process that passes messages between the programs: ${relay}`);
     this.#run.guard.addGroup(this.#relay.pid);
     if (!this.#relay.isMulticastLocal && !this.plan.allowsExternalTraffic) return failed(externalTrafficText);
     if (this.#relay.commandPrefix.length === 0)

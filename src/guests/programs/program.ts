@@ -7,7 +7,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { processorTicks } from '../../cluster/workers/worker-wait.js';
-import { errorReason } from '../../system/system-reason.js';
+import { tryStart } from '../../system/start-process.js';
+import { startFailureReason } from '../../system/system-reason.js';
 import { processTreeOf } from './process-tree.js';
 import type { ProgramOutput } from './program-output.js';
 import type { Backpressure } from '../../cluster/run/backpressure.js';
@@ -71,6 +72,8 @@ const flushVariable = 'PYTHONUNBUFFERED';
 const startProcess = ({ command, commandArguments, folder }: ProgramOptions, env: NodeJS.ProcessEnv) =>
   execa(command, commandArguments, { cwd: folder, env, detached: true, buffer: false, reject: false });
 
+type Child = ReturnType<typeof startProcess>;
+
 export class Program {
   readonly pid: number;
   /** Resolves when the process and all its children have exited. */
@@ -87,11 +90,12 @@ export class Program {
   leftoverCommandLines: readonly string[] = [];
   readonly output: ProgramOutput;
   /** Returns the text that the program has printed on standard output after its last newline. */
-  readonly unfinishedLine: () => string;
-  readonly #child: ReturnType<typeof startProcess>;
+  readonly unfinishedLine: () => string = () => '';
+  /** Null if the program could not be started. */
+  readonly #child: Child | null;
   readonly #environmentMarker: string;
   /** A program that is ending has a deadline, so its last output cannot wait for a listener. */
-  readonly #readToEnd: () => void;
+  readonly #readToEnd: () => void = () => {};
   #isStoppedByPattern = false;
   #stopTimer: NodeJS.Timeout | null = null;
   /**
@@ -108,9 +112,16 @@ export class Program {
     const [name = '', value = ''] = options.environmentMarker.split('=');
     this.#environmentMarker = options.environmentMarker;
     this.output = options.output;
-    const child = startProcess(options, { [flushVariable]: undefined, ...options.environment, [name]: value });
-    this.#child = child;
-    this.pid = child.pid ?? 0;
+    const env = { [flushVariable]: undefined, ...options.environment, [name]: value };
+    const start = tryStart(() => startProcess(options, env));
+    this.#child = start.child;
+    if (start.child === null) {
+      this.pid = 0;
+      this.exited = start.failure.then((error) => this.#failToStart(error));
+      return;
+    }
+    const { child } = start;
+    this.pid = start.pid;
     // Ignore write errors. They mean that the program has exited, which `exited` reports.
     child.stdin.on('error', () => {});
     // If we stopped or killed the program, its last line of output may be cut off.
@@ -122,12 +133,12 @@ export class Program {
     this.#readToEnd = () => {
       for (const release of releases) release?.();
     };
-    this.exited = this.#waitForExit();
+    this.exited = this.#waitForExit(child);
   }
 
   /** Number of bytes that we have buffered because the program is not reading its standard input. */
   get unreadBytes(): number {
-    return this.#child.stdin?.writableLength ?? 0;
+    return this.#child?.stdin.writableLength ?? 0;
   }
 
   /**
@@ -135,9 +146,8 @@ export class Program {
    * false.
    */
   write(line: string): boolean {
-    const { stdin } = this.#child;
     // If the program is exiting, drop the line silently.
-    if (stdin === null || !stdin.writable) return true;
+    if (this.#child?.stdin.writable !== true) return true;
     if (this.unreadBytes + this.#unsent.length > unreadInputBytesMax) return false;
     if (this.#unsent === '') setImmediate(() => this.#send());
     this.#unsent += line;
@@ -151,13 +161,13 @@ export class Program {
   #send(): void {
     const lines = this.#unsent;
     this.#unsent = '';
-    if (lines !== '' && this.#child.stdin?.writable === true) this.#child.stdin.write(lines);
+    if (lines !== '' && this.#child?.stdin.writable === true) this.#child.stdin.write(lines);
   }
 
   /** Writes the remaining lines, and then closes the program's standard input. */
   closeStdin(): void {
     this.#send();
-    this.#child.stdin?.end();
+    this.#child?.stdin.end();
   }
 
   pause(): void {
@@ -224,7 +234,7 @@ export class Program {
 
   #runsPython(): boolean {
     const commands = [
-      this.#child.spawnargs.join(' '),
+      this.#child?.spawnargs.join(' ') ?? '',
       ...processesWithMarker(this.#environmentMarker).map(({ commandLine }) => commandLine),
     ];
     return commands.some((words) => /(?:^|[/ ])python[\d.]*(?: |$)/i.test(words));
@@ -240,15 +250,18 @@ export class Program {
     }
   }
 
-  async #waitForExit(): Promise<ProgramExit> {
-    // execa's promise alone is not enough to detect the exit. The promise also waits for the output pipes to close, and
-    // a child of the program may keep them open. So we listen for the 'exit' event too.
+  #failToStart(error: unknown): ProgramExit {
+    const { code } = Object(error) as NodeJS.ErrnoException;
+    this.startFailure = code === 'ENOENT' ? 'there is no such program' : startFailureReason(error);
+    this.hasExited = true;
+    if (this.#stopTimer !== null) clearTimeout(this.#stopTimer);
+    return { code: null, signal: null };
+  }
+
+  async #waitForExit(child: Child): Promise<ProgramExit> {
+    // execa's promise also waits for the output pipes to close, and a child of the program may keep them open.
     const exit = await new Promise<ProgramExit>((resolve) => {
-      void this.#child.then(({ code, cause }) => {
-        if (this.pid === 0) this.startFailure = code === 'ENOENT' ? 'there is no such program' : errorReason(cause);
-        resolve({ code: null, signal: null });
-      });
-      this.#child.once('exit', (code, signal) => resolve({ code, signal }));
+      child.once('exit', (code, signal) => resolve({ code, signal }));
     });
     this.#readToEnd();
     if (this.#stopTimer !== null) clearTimeout(this.#stopTimer);
@@ -260,11 +273,11 @@ export class Program {
     // program's name.
     this.#signal('SIGKILL');
     await killProcessesWithMarker(this.#environmentMarker);
-    await Promise.race([this.#child, delay(outputDrainMs)]);
+    await Promise.race([child, delay(outputDrainMs)]);
     this.hasExited = true;
-    this.#child.stdin?.destroy();
-    this.#child.stdout?.destroy();
-    this.#child.stderr?.destroy();
+    child.stdin.destroy();
+    child.stdout.destroy();
+    child.stderr.destroy();
     return exit;
   }
 }

@@ -1,6 +1,7 @@
 /** Starts the process that owns a cluster, and calls its functions. Only a pending call keeps our process alive. */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { startFailureReason } from '../../system/system-reason.js';
 import type { ConnectionListener } from '../log-client.js';
 import { PaxosError } from '../paxos-error.js';
 import type { Call, OwnerCalls, OwnerMessage } from './calls.js';
@@ -36,7 +37,7 @@ export class OwnerLink {
         this.#end(`the process that runs the cluster has ended (${cause})`);
         resolve();
       };
-      this.#owner.on('error', (error) => end(error.message));
+      this.#owner.on('error', (error) => end(startFailureReason(error)));
       this.#owner.once('exit', (code, signal) => end(signal ?? `exit code ${code} ${errorTail}`.trim()));
     });
     (this.#owner.stderr as Socket | null)?.unref();
@@ -46,8 +47,8 @@ export class OwnerLink {
     return new Promise<unknown>((resolve, reject) => {
       if (this.#endReason !== null) throw new PaxosError(`${name}(): ${this.#endReason}`, false);
       const call: Call = { id: ++this.#callCount, name, input };
-      // If sending fails, the owner has exited, and its exit rejects the call.
-      this.#owner.send(call, () => {});
+      // If sending fails, the owner has exited or never started, and that rejects the call.
+      if (this.#owner.pid !== undefined) this.#owner.send(call, () => {});
       this.#pending.set(call.id, { resolve, reject });
       this.#keepAlive(true);
     }) as ReturnType<OwnerCalls[Name]>;

@@ -43,7 +43,7 @@ test.each([
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const own = { bin: process.execPath, programArguments: [], workload: 'consensus', nodeCount: 1, timeLimit: 50 };
-  const exitCode = await runHuntCommand({ ...own, faults: [] } as never, {}, {} as never);
+  const exitCode = await runHuntCommand({ ...own, faults: [] } as never, {} as never, {} as never);
   const printed = write.mock.calls.join('');
   vi.restoreAllMocks();
   expect(printed).toContain(outcome);
