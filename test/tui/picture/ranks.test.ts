@@ -89,11 +89,23 @@ function* factsAbout(node: NodeView, facts: RunFacts, records: readonly TraceRec
     yield ['adoption', `${valuePattern(asked)} → ${valuePattern(sent)}`];
 }
 
-/** From 80x24 on no card lacks such a fact, whatever else is shown. `seen` collects the kinds that were looked for. */
+/** The limit in docs/dashboard.md: what a proposer may lack if a partition makes it share its row with another. */
+function excusedFacts({ arrangement: { cards } }: Painted, facts: RunFacts, { node }: NodeView): readonly string[] {
+  const inRow = nodesOf(facts).filter(
+    (each) => each.roles.includes('proposer') && cards.get(each.node)?.y === cards.get(node)?.y,
+  );
+  const sharesRow = inRow.length > 1 && inRow.some((each) => each.node === node);
+  const isPartitioned = (facts.cluster.faultSettings?.groups.length ?? 0) > 0;
+  return sharesRow && isPartitioned ? ['ballot', 'value', 'adoption', 'decided'] : [];
+}
+
+/** From 80x24 on no other card lacks such a fact, whatever else is shown. `seen` collects the kinds looked for. */
 function lacks(painted: Painted, facts: RunFacts, records: readonly TraceRecord[], seen = new Set<string>()): string[] {
   return nodesOf(facts).flatMap((node) => {
     const text = cardText(painted, node.node).replace(node.label, '') + titleValue(painted, node.node);
+    const excused = excusedFacts(painted, facts, node);
     return [...factsAbout(node, facts, records)].flatMap(([name, pattern]) => {
+      if (excused.includes(name)) return [];
       seen.add(name);
       return new RegExp(pattern).test(text) ? [] : [`${node.label} lacks its ${name}`];
     });
