@@ -210,7 +210,9 @@ test('the inputs and readings in a trace suffice to take every step again', () =
 
 test('the library warns of fields that have no effect', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  simulate({ protocol: sequencer, preset: 'run2', ...({ fault: [] } as object) });
+  // The sequencer would add a warning that it has no model, unless an earlier test has used that up.
+  const protocol = { nodes: 1, create: () => ({ start: () => [{ decide: 'a' }] }) };
+  simulate({ protocol, preset: 'run2', ...({ fault: [] } as object) });
   const warnings = warn.mock.calls.map(([text]) => String(text));
   warn.mockRestore();
   expect(warnings).toEqual([
