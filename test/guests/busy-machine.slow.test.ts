@@ -6,13 +6,14 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { readCourseFolder } from '../../src/guests/course/folder.js';
 import { harnessClusterPlan } from '../../src/guests/course/plan.js';
 import { hostCoursePrograms } from '../../src/guests/course/session.js';
 import type { HostedCluster } from '../../src/guests/session/hosted-cluster.js';
 import { hostPrograms } from '../../src/guests/session/hosted-session.js';
 import type { ProcessorTimes } from '../../src/guests/programs/machine-load.js';
+import { until } from '../waiting.js';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -24,13 +25,13 @@ function processors(share: number): () => ProcessorTimes {
   };
 }
 
-/** Returns the notes of a run whose program refuses all requests for 2 s, although the time limit is 1.1 s. */
-async function notesOf(share: number): Promise<readonly string[]> {
-  const cluster = await hostPrograms(
+/** Starts a run whose time limit is 1.1 s. */
+function hostMisfit(how: string, share: number): Promise<HostedCluster> {
+  return hostPrograms(
     {
       bin: 'misfit',
       command: path('fixtures/misfit.mjs'),
-      commandArguments: ['warms-up'],
+      commandArguments: [how],
       remarks: [],
       folder: null,
       workload: 'echo',
@@ -46,8 +47,10 @@ async function notesOf(share: number): Promise<readonly string[]> {
     },
     { guardPath: path('../../dist/guard.sh'), programVersion: 'test', readProcessorTimes: processors(share) },
   );
-  return notesUntilFinished(cluster);
 }
+
+/** Returns the notes of a run whose program refuses all requests for 2 s. */
+const notesOf = async (share: number) => notesUntilFinished(await hostMisfit('warms-up', share));
 
 async function notesUntilFinished(cluster: HostedCluster): Promise<readonly string[]> {
   const notes: string[] = [];
@@ -103,4 +106,16 @@ test('a run without a result is extended only if other software keeps the machin
   expect(await notesOf(0.1)).not.toContainEqual(further);
   expect(await courseNotesOf(0.9)).toContainEqual(further);
   expect(await courseNotesOf(0.1)).not.toContainEqual(further);
+});
+
+test('on a busy machine, the warning names the node that does not answer, which may also hang', async () => {
+  const cluster = await hostMisfit('says-nobody', 0.99);
+  onTestFinished(() => cluster.close());
+  const notes: string[] = [];
+  cluster.subscribe((records) => {
+    for (const record of records) if (record.kind === 'note') notes.push(record.text);
+  });
+  const wanted =
+    'n0 did not answer a request, perhaps because it hangs, or because other software keeps this machine busy';
+  await until(() => notes.includes(wanted), { wanted, seen: () => notes.join('\n') });
 });

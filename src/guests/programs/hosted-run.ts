@@ -66,8 +66,8 @@ export async function waitForStart<Answer>(
 const markerEnvironmentVariable = 'PAXOS_TUI_HOSTED';
 const machineLoadIntervalMs = 1_000;
 const processorShortageTexts = {
-  ours: 'a request got no answer, perhaps because your nodes keep all CPUs of this machine busy',
-  theirs: 'a request got no answer, perhaps because other software keeps this machine busy',
+  ours: 'your nodes keep all CPUs of this machine busy',
+  theirs: 'other software keeps this machine busy',
 };
 const pollIntervalMs = 50;
 const timeLimitExtensionsMax = 4;
@@ -145,14 +145,15 @@ export class HostedRun {
   }
 
   /**
-   * Call this when a request got no answer. If all CPUs are busy, it warns the user, at most once per run. If the
-   * user's own programs cause the load, `advice` is added to the warning.
+   * Call this when the node `name` did not answer. If all CPUs are busy, it warns the user, at most once per run. If
+   * the user's own programs cause the load, `advice` is added to the warning.
    */
-  noteProcessorShortage(advice: string): void {
+  noteProcessorShortage(name: string, advice: string): void {
     const { shortage } = this.#load;
     if (shortage === null || this.#isShortageReported) return;
     this.#isShortageReported = true;
-    this.note('warning', `${processorShortageTexts[shortage]}${shortage === 'ours' ? advice : ''}`);
+    const why = `perhaps because it hangs, or because ${processorShortageTexts[shortage]}`;
+    this.note('warning', `${name} did not answer a request, ${why}${shortage === 'ours' ? advice : ''}`);
   }
 
   /** Returns how long other software has kept the machine busy, or null if the system does not report CPU times. */

@@ -276,7 +276,7 @@ class HostedSession {
     sendInit(this.#run.traceReporter, program, node.name, names);
     const answer = Promise.race([initialized, program.exited]);
     const first = await this.#run.waitForFirstAnswer(initTimeoutMs, program, answer);
-    if (first === 'late') this.#run.noteProcessorShortage(': try fewer nodes');
+    if (first === 'late') this.#run.noteProcessorShortage(node.name, ': try fewer nodes');
     if (first !== undefined) return initFailureOf(this.#plan, node, program, first);
     // The clients send the `topology` message (the list of neighbours) only at the start of the run. A restarted
     // program needs it again.
@@ -417,7 +417,7 @@ class HostedSession {
     // The fault that swallowed the request may be over by now.
     if (this.#run.nowMs() - this.#blockedAtMs <= answerTimeoutMs + trafficCheckIntervalMs) return;
     const advice = 'To reduce the load, resend messages less often, run fewer nodes or lower --rate';
-    this.#run.noteProcessorShortage(`. The nodes send ${this.#traffic.trafficText()}. ${advice}`);
+    this.#run.noteProcessorShortage(name, `. The nodes send ${this.#traffic.trafficText()}. ${advice}`);
   }
 
   #watchFaults(): void {
