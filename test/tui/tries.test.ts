@@ -255,6 +255,13 @@ describe('the line', () => {
     expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
   });
 
+  test('is not covered by the notice of a delivery or drop that it asks for', async () => {
+    const user = await played('run2', 'obey 4');
+    expect(user.notices.slice(-3)).toEqual(['', '', '']);
+    const unguided = await played('run2', 'obey 2; key T; deliver the accept for a3');
+    expect(unguided.notices.at(-1)).toMatch(/^Delivered/);
+  });
+
   test('is not shown to somebody who can only watch', async () => {
     expect((await openRun('run', { mayControl: false })).footer().join()).not.toContain('Try');
   });

@@ -26,12 +26,14 @@ export async function openRun(
   { seed = 1, mayControl = true, set = [] as string[], isEarly = false } = {},
 ) {
   const preset = { ...(await presetWith(name, set)), seed };
+  const notices: string[] = [];
   const store = new Store({
     initialState: initialState({ entries, columns: 80, rows: 24, nowMs: 0 }),
     now: () => 0,
     runCommand: (command) => {
       if (command.type === 'request') session.request(command.request);
       if (command.type === 'requests') for (const request of command.requests) session.request(request);
+      if (command.type === 'request') notices.push(command.doneText);
     },
     paint: () => {},
   });
@@ -48,11 +50,13 @@ export async function openRun(
     store.handleKeyPresses([{ type: 'key', name, text: [...name].length === 1 ? name : null }]);
   /** Presses Down, and then Up, until the selection is the wanted one. */
   const moveTo = (what: string, isThere: () => boolean): void => {
-    for (const key of ['down', 'up']) for (let presses = 0; presses < 80 && !isThere(); presses++) hit(key);
+    for (const key of ['down', 'up']) for (let presses = 0; presses < 400 && !isThere(); presses++) hit(key);
     expect(isThere(), `${what} can be selected`).toBe(true);
   };
   const user = {
     store,
+    /** What the requests would say when they are done. */
+    notices,
     get cluster() {
       return feed.cluster;
     },

@@ -122,9 +122,12 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const wasBlocked = user.secondRow().includes('BLOCKED');
     // Some users do all that the row says at once, and some read it again after each key.
     const isAtOnce = random.between(0, 1) === 0 || /^when it/i.test(deeds[0]?.words ?? '');
+    const { index } = user.store.state.tries ?? {};
     for (const deed of isAtOnce ? deeds : deeds.slice(0, 1))
-      await deed.run(user).catch((error) => check(false, `the row can be obeyed (${error})`));
-    if (deeds.at(-1)?.words.toLowerCase() === 'step (right)') continue;
+      if (user.store.state.tries?.index === index)
+        await deed.run(user).catch((error) => check(false, `the row can be obeyed (${error})`));
+    // These may have to be repeated, as for a duplicated message.
+    if (/^step \(Right\)$|^drop/i.test(deeds.at(-1)?.words ?? '')) continue;
     // A value that has lost to an earlier one must be proposed again.
     const hasLost = (): boolean => deeds.length > 0 && user.cluster.typedValue?.outcome?.lostReason != null;
     for (let waitedMs = 0; user.row() === row && !hasLost(); waitedMs += 100 + waitedMs / 10) {
@@ -134,7 +137,7 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const isBlocked = !wasBlocked && !user.cluster.isPaused && user.secondRow().includes('BLOCKED');
     if (isBlocked && /\([Xp]\)/.test(row))
       check(
-        /nothing is decided|blocks|value that waits/.test(row + user.row()),
+        /nothing is decided|blocks|value that waits|and restart/.test(row + user.row()),
         'a line that stops the cluster says so',
       );
     await hesitate();

@@ -69,8 +69,9 @@ function isValueBlocked(now: ClusterView, start: TryStart): boolean {
     voters.filter((other) =>
       isSameBallot(other.acceptedProposal?.ballot ?? null, voter.acceptedProposal?.ballot ?? null),
     ).length >= quorumOf(now);
-  const isSent = isValueWaiting(now) && now.typedValue?.proposer !== null;
-  return isSent && blockersOf(now, start).length > 0 && receivers.length === 0 && !voters.some(isChosenWith);
+  return (
+    isValueWaiting(now) && blockersOf(now, start).length > 0 && receivers.length === 0 && !voters.some(isChosenWith)
+  );
 }
 
 /** The acceptors to kill, so that no quorum is left. */

@@ -18,6 +18,8 @@ import {
   withSelectedMessage,
 } from '../state/selected-message.js';
 import { type KeyEffect, openPage, type State, transitionTo, withFooterNotice } from '../state/state.js';
+import { isInExperiment } from '../state/tries.js';
+import { hasTryLine } from '../panes/layout.js';
 import { type KeySection, mayControl } from './key-row.js';
 
 const read: KeyEffect = (state) => transitionTo(openPage(state, waitingMessagePage));
@@ -126,7 +128,9 @@ function release(how: ReleaseAction): KeyEffect {
     const flight = selectedMessage(state, facts);
     if (flight === null) return transitionTo(state);
     const request = { type: 'request', request: requestFor(flight, how) } as const;
-    const command = { ...request, doneText: `${doneWords[how]} ${flightText(flight, facts)}.` };
+    // The notice would cover the row that says what to do next. The log tells the same.
+    const isGuided = hasTryLine(state) && isInExperiment(state.tries);
+    const command = { ...request, doneText: isGuided ? '' : `${doneWords[how]} ${flightText(flight, facts)}.` };
     if (how === 'duplicate' || flight.copies > 1) return transitionTo(state, command);
     const siblings = waitingMessages(facts).filter(
       (each) =>

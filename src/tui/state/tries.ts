@@ -149,6 +149,9 @@ function withRow(tries: Tries, now: ClusterView): Tries {
   return isSame && isMissed === tries.isMissed ? tries : { ...tries, start, isSetUp, isMissed, step, askedText };
 }
 
+/** Whether the row leads the user through the waiting messages of a paused experiment. */
+export const isInExperiment = (tries: Tries | null): boolean => tries?.things[tries.index]?.isMissed !== undefined;
+
 /** Goes on to the next thing without a tick. After the last one, begins again. */
 export const skipTry = (tries: Tries, cluster: ClusterView): Tries =>
   turnTo(tries.index + 1 >= tries.things.length ? 0 : tries.index + 1, { ...tries, tickedUntilMs: 0 }, cluster);
