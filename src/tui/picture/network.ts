@@ -1,9 +1,10 @@
 /** What the picture knows of the network at a moment: the messages on it, its faults, and rates. */
 import { paces } from '../../faults/pace.js';
+import { arePartitioned } from '../../faults/rules.js';
 import type { FaultRule } from '../../faults/settings.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
-import { type Flight, flightProgress, flightStateAgeMs } from '../../views/trace/flights.js';
+import { type Flight, flightOverdueMs, flightProgress, flightStateAgeMs } from '../../views/trace/flights.js';
 import { messageKeyText } from '../../views/trace/step.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 
@@ -47,7 +48,7 @@ export function networkOf(facts: RunFacts): Network {
       message: flight.message,
       state: flight.state,
       progress: Math.min(1, flightProgress(flight, cluster, elapsedMs)),
-      stopsAtWall: flight.state === 'lost' || (flight.state === 'flying' && flight.isSentIntoPartition),
+      stopsAtWall: flight.state === 'lost' || (flight.state === 'flying' && isSentIntoPartition(flight)),
       copies: Math.max(1, flight.copies),
     })),
     ...faultMarksOf(cluster.faultSettings?.rules ?? [], (node) => nodeLabelIn(facts, node)),
@@ -57,6 +58,9 @@ export function networkOf(facts: RunFacts): Network {
         : 0,
   };
 }
+
+const isSentIntoPartition = ({ sentUnder, key, to }: Flight): boolean =>
+  arePartitioned(sentUnder?.groups ?? [], key.from, to);
 
 export function faultMarksOf(
   rules: readonly FaultRule[],
@@ -92,8 +96,6 @@ function cutText(node: NodeId, cuts: readonly FaultRule[], nameOf: (node: NodeId
 const visibleFlightMinMs = 20;
 /** A lost message stays for this many flight times, so that it can be read. In a pause, it stays for one step. */
 const lostLingerRatio = 3;
-/** The trace may never say what became of a message, for example if its receiver does not report. */
-const overdueMs = 1_500;
 
 /** The messages that the picture shows at the moment `facts.elapsedMs`. */
 export function visibleFlights(facts: RunFacts): readonly Flight[] {
@@ -113,7 +115,9 @@ export function visibleFlights(facts: RunFacts): readonly Flight[] {
       return cluster.isPaused
         ? ageMs <= durationMs / 2
         : ageMs < Math.max(visibleFlightMinMs, durationMs) * lostLingerRatio;
-    return ageMs - cluster.pauseLateMs < durationMs + overdueMs || cluster.nodes.get(to)?.processState === 'paused';
+    return (
+      ageMs - cluster.pauseLateMs < durationMs + flightOverdueMs || cluster.nodes.get(to)?.processState === 'paused'
+    );
   };
   // A message is given up when its receiver ends. But it may outlast a restart, and in a scenario it often does.
   const withHindsight = (flight: Flight): Flight =>

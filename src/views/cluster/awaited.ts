@@ -29,9 +29,12 @@ export type Need = {
   readonly types?: readonly RuleMessageType[];
 };
 
-/** What can still happen if the faults stay as they are. Messages that are already on their way do not count. */
+/** What can still happen if the faults stay as they are. */
 export type Prospects = {
-  /** For `request`, or without one, for any that waits. In doubt it is true, since BLOCKED relies on a false. */
+  /**
+   * For `request`, or without one, for any that waits. In doubt it is true, since BLOCKED relies on a false. Of the
+   * messages that are already on their way, only votes count.
+   */
   mayAnswer(request: ClientRequest | null, run: DecidingRun, links: Links): boolean;
   /** The learners or replicas that lack a decision, and cannot fetch it. */
   leftBehind(run: DecidingRun, links: Links): readonly NodeId[];

@@ -1,13 +1,19 @@
 /** Which messages get through under the faults in force, with neither a repair nor luck. */
-import { arePartitioned } from '../../faults/rules.js';
+import { drawDeliveryDelays } from '../../faults/fate.js';
+import { paces } from '../../faults/pace.js';
+import { arePartitioned, isHeldByRule } from '../../faults/rules.js';
 import type { FaultRule, RuleMessageType } from '../../faults/settings.js';
-import type { NodeId } from '../../paxos/ballot.js';
+import type { Ballot, NodeId } from '../../paxos/ballot.js';
+import type { Message } from '../../paxos/message.js';
+import { type Flight, flightOverdueMs, flightStateAgeMs } from '../trace/flights.js';
 import type { ClusterView } from '../trace/node-view.js';
 
 type Exchange = readonly [question: RuleMessageType, answer: RuleMessageType];
 
 export type Links = {
   runs(node: NodeId): boolean;
+  /** Whether or not the nodes run. */
+  isOpen(from: NodeId, to: NodeId, type: RuleMessageType): boolean;
   /** Both nodes must run. */
   passes(from: NodeId, to: NodeId, type: RuleMessageType): boolean;
   answers(asker: NodeId, asked: NodeId, exchange: Exchange): boolean;
@@ -23,8 +29,8 @@ export function linksOf({ nodes, faultSettings }: ClusterView, delayLimitMs = Nu
     const state = nodes.get(node)?.processState;
     return state === 'up' || state === 'starting';
   };
-  const passes: Links['passes'] = (from, to, type) => {
-    if (!runs(from) || !runs(to) || arePartitioned(groups, from, to)) return false;
+  const isOpen: Links['isOpen'] = (from, to, type) => {
+    if (arePartitioned(groups, from, to)) return false;
     if (from === to) return true;
     let arrivingRatio = 1;
     let delayMs = 0;
@@ -35,11 +41,58 @@ export function linksOf({ nodes, faultSettings }: ClusterView, delayLimitMs = Nu
     }
     return 1 - arrivingRatio < heavyLossRatio && delayMs < delayLimitMs;
   };
+  const passes: Links['passes'] = (from, to, type) => runs(from) && runs(to) && isOpen(from, to, type);
   return {
     runs,
+    isOpen,
     passes,
     answers: (asker, asked, [question, answer]) => passes(asker, asked, question) && passes(asked, asker, answer),
   };
+}
+
+/** A vote in one ballot, for `count` decrees or slots from `first` on. */
+export type SentVote = {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly ballot: Ballot;
+  readonly first: number;
+  readonly count: number;
+};
+
+/** The votes that have been sent and will arrive, whatever has become of their senders and links since. */
+export function votesOnTheirWay(cluster: ClusterView, atMs: number): readonly SentVote[] {
+  return [...(cluster.activity?.flights() ?? [])].flatMap((flight) => {
+    const vote = voteIn(flight.message);
+    return vote !== null && willArrive(flight, cluster, atMs) ? { ...vote, from: flight.key.from, to: flight.to } : [];
+  });
+}
+
+function voteIn(message: Message): Omit<SentVote, 'from' | 'to'> | null {
+  switch (message.type) {
+    case 'accepted':
+      return { ballot: message.proposal.ballot, first: message.decree, count: 1 };
+    case 'slot-accepted':
+      return { ballot: message.ballot, first: message.first, count: message.count };
+    case 'broadcast-accepted':
+      return { ballot: message.ballot, first: message.first, count: message.digests.length };
+    default:
+      return null;
+  }
+}
+
+/**
+ * The network decides on loss and delay when a message is sent, but a simulation reports both only on arrival. So this
+ * repeats the draw. The trace does not say whether a burst is under way: one is assumed where bursts lose heavily.
+ */
+function willArrive(flight: Flight, cluster: ClusterView, atMs: number): boolean {
+  const { key, to, message, fate, sentUnder, durationMs } = flight;
+  const { faultSettings, pace, pauseLateMs } = cluster;
+  const copy = { key, to, type: message.type };
+  if (fate.flyingCopies === 0 || (faultSettings !== null && isHeldByRule(faultSettings, copy))) return false;
+  const heavy = sentUnder?.rules.flatMap((rule, index) => (meanLossRatio(rule) >= heavyLossRatio ? index : []));
+  const delaysMs = sentUnder === null ? [0] : drawDeliveryDelays(sentUnder, paces[pace], copy, new Set(heavy));
+  const ageMs = flightStateAgeMs(flight, cluster, atMs) - pauseLateMs;
+  return delaysMs.some((delayMs) => ageMs < Math.max(delayMs, durationMs) + flightOverdueMs);
 }
 
 function meanLossRatio({ lossRatio, burst }: FaultRule): number {

@@ -55,7 +55,7 @@ export class Activity {
   fold(record: TraceRecord, cluster: Cluster, newsRules: NewsRules): void {
     const { pace, nodes, protocol, faultSettings, preset } = cluster;
     this.news.fold(record, cluster, newsRules);
-    this.wire.fold(record, paces[pace], faultSettings?.groups ?? []);
+    this.wire.fold(record, paces[pace], faultSettings);
     if (record.kind === 'step' && protocol === 'decrees' && preset !== null)
       this.decrees.fold(record, preset.configuration);
     if (record.kind === 'step' || record.kind === 'facts')

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { noFault } from '../../../src/faults/settings.js';
 import { decreeNumber, nodeId } from '../../../src/paxos/ballot.js';
 import { storedAsText } from '../../../src/paxos/encoding/value-bytes.js';
 import { createMachine } from '../../../src/protocols/machines.js';
@@ -204,8 +205,14 @@ test('a value stays chosen when the quorum that chose it has died', async () => 
   const calm = await recordsOf('run3', { untilMs: 5_000 });
   const atMs = (calm[rowsOf(calm).findIndex((row) => row.startsWith('CHOSEN'))]?.atMs ?? 0) + 100;
   const requests = [1, 2].map((node) => [atMs, kill(node)] as const);
-  const records = await recordsOf('run3', { untilMs: atMs + 1, requests });
-  expect(rowsOf(records).at(-1)).toMatch(/^BLOCKED \d+ {2}chosen: \d+ · no quorum: a1 and a2 are down/);
+  const rowAfter = async (plan: Parameters<typeof recordsOf>[1]['requests'] = []) =>
+    rowsOf(await recordsOf('run3', { untilMs: atMs + 1, requests: plan })).at(-1);
+  expect(await rowAfter(requests)).toMatch(/^CHOSEN \d+ {2}no quorum: a1 and a2 are down/);
+  const rules = [1, 2].map((node) => ({ ...noFault, from: nodeId(node), isHeld: true }));
+  const hold = { type: 'faults', rules, groups: [] } as const;
+  expect(await rowAfter([...requests, [atMs, hold]])).toMatch(
+    /^BLOCKED \d+ {2}chosen: \d+ · no quorum: a1 and a2 are down/,
+  );
 });
 
 function scenarioTrace(text: string): readonly TraceRecord[] {

@@ -27,13 +27,31 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   const flightMs = baseFlightMs + Math.max(0, ...rules.map(({ delayMaxMs }) => delayMaxMs));
   // An accept that left before the fault still arrives, and its votes take a second flight.
   await wait(2 * flightMs);
-  const settled = frame();
+  const later = frame();
+  const settled = hasOutrunFault(first, later) ? later : first;
   if (!isBlocked(settled)) return null;
   const blocked = requestsIn(settled);
   await wait(patienceMs);
   return recount(frame().sorted).requests.filter(
-    (later) => later.answeredAtMs !== undefined && blocked.some((request) => isSame(request, later)),
+    (each) => each.answeredAtMs !== undefined && blocked.some((request) => isSame(request, each)),
   );
+}
+
+const voteTypes = ['accepted', 'slot-accepted', 'broadcast-accepted'];
+
+/** Whether a message other than a vote left before the newest fault of `first`, and arrived after that frame. */
+function hasOutrunFault(first: Frame, later: Frame): boolean {
+  const faultAt = first.sorted.findLastIndex(({ kind }) => kind === 'faults' || kind === 'process');
+  const earlySteps = new Set(
+    first.sorted
+      .slice(0, faultAt + 1)
+      .flatMap((record) => (record.kind === 'step' ? `${record.node} ${record.incarnation} ${record.sequence}` : [])),
+  );
+  return later.sorted.slice(first.sorted.length).some((record) => {
+    if (record.kind !== 'step' || record.input.type !== 'message' || record.cause === null) return false;
+    const { from, incarnation, step } = record.cause;
+    return !voteTypes.includes(record.input.message.type) && earlySteps.has(`${from} ${incarnation} ${step}`);
+  });
 }
 
 export function requestsIn({ sorted }: Frame): readonly Request[] {

@@ -2,10 +2,11 @@
 import { maxOf } from '../../../collections/long-lists.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
-import type { Links } from '../../../views/cluster/links.js';
+import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
-import { ableVoters, appliedBelow, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
+import { currentProposal, leaderOfBallot } from '../../../views/trace/slots.js';
+import { ableVoters, appliedBelow, arrivingVoters, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
 import { firstUndecidedSlot, slotQuorums } from '../../slots/view/standing.js';
 
 export const broadcastProspects: Prospects = {
@@ -22,6 +23,8 @@ export const broadcastProspects: Prospects = {
     const mayCatchUp = (learner: NodeId): boolean =>
       mayFetch({ learner, from: acceptorsToKnow(appliedBelow(learner, run), run, links) }, run, links);
     if (isProposed && learners.some(mayCatchUp)) return true;
+    const slot = typed === null ? printedBelow : typed.slot;
+    if (slot !== null && isAboutToDeliver(slot, run, links)) return true;
     const clients = waitingClients(request, run);
     const getsValue = (leader: NodeId): boolean =>
       proposers.some(
@@ -47,6 +50,38 @@ export const broadcastProspects: Prospects = {
     });
   },
 };
+
+/** Whether the votes that are on their way bring the slot to a learner, directly or through its leader. */
+function isAboutToDeliver(slot: number, run: DecidingRun, links: Links): boolean {
+  const sent = votesOnTheirWay(run.cluster, run.elapsedMs);
+  const isDecided = nodesAs('proposer', run).some((counter) => completesQuorum({ counter, slot }, sent, run, links));
+  if (run.cluster.learnedValues?.hasLearnedLines === false) return isDecided;
+  return nodesAs('learner', run).some((learner) => {
+    if (isDecided && mayFetch({ learner, from: ableVoters(run) }, run, links)) return true;
+    // A learner prints the slots in order.
+    let next = appliedBelow(learner, run);
+    while (next <= slot && completesQuorum({ counter: learner, slot: next }, sent, run, links)) next++;
+    return next > slot;
+  });
+}
+
+type Count = { readonly counter: NodeId; readonly slot: number };
+
+/** A vote has only the digest of its value, so the counter also needs the leader's proposal. */
+function completesQuorum({ counter, slot }: Count, sent: readonly SentVote[], run: DecidingRun, links: Links): boolean {
+  const view = run.slots.slotAt(slot);
+  const proposal = view && currentProposal(view);
+  const arriving = arrivingVoters({ counter, slot }, sent, run);
+  if (proposal === null || arriving.length === 0 || !links.runs(counter)) return false;
+  const leader = leaderOfBallot(proposal.ballot);
+  const tally = run.cluster.activity?.progressOf(counter).votes;
+  const counted = tally != null && tally.decree >= slot ? tally.from : [];
+  const coming = comingVoters({ leader, counter }, run, links);
+  return (
+    links.isOpen(leader, counter, 'slot-accept') &&
+    new Set([...counted, ...arriving, ...coming]).size >= slotQuorums(run).phase2
+  );
+}
 
 /** The acceptors that know the slot's decision, or can hear it from a leader or from each other. */
 function acceptorsToKnow(slot: number, run: DecidingRun, links: Links): readonly NodeId[] {
@@ -92,9 +127,14 @@ function learnersReachedBy(leader: NodeId, run: DecidingRun, links: Links): read
   );
 }
 
-function mayCount({ leader, counter }: { leader: NodeId; counter: NodeId }, run: DecidingRun, links: Links): boolean {
-  const coming = ableVoters(run).filter(
-    (node) => links.passes(leader, node, 'slot-accept') && links.passes(node, counter, 'broadcast-accepted'),
-  );
+type Counting = { readonly leader: NodeId; readonly counter: NodeId };
+
+function mayCount({ leader, counter }: Counting, run: DecidingRun, links: Links): boolean {
+  const coming = comingVoters({ leader, counter }, run, links);
   return links.passes(leader, counter, 'slot-accept') && mayCountQuorum(counter, coming, run);
 }
+
+const comingVoters = ({ leader, counter }: Counting, run: DecidingRun, links: Links): readonly NodeId[] =>
+  ableVoters(run).filter(
+    (node) => links.passes(leader, node, 'slot-accept') && links.passes(node, counter, 'broadcast-accepted'),
+  );

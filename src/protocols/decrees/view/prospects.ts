@@ -2,7 +2,7 @@
 import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import { type Awaited, needOfAll, nodesAs, type Prospects } from '../../../views/cluster/awaited.js';
-import type { Links } from '../../../views/cluster/links.js';
+import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 
@@ -30,9 +30,13 @@ export function decreeAwaited(run: ShownRun): Awaited {
 }
 
 export const decreeProspects: Prospects = {
-  mayAnswer: (_request, run, links) =>
-    nodesAs('proposer', run).some((proposer) => mayDecide(proposer, run, links)) ||
-    nodesAs('learner', run).some((learner) => mayCollectVotes(learner, run, links)),
+  mayAnswer(_request, run, links) {
+    const sent = votesOnTheirWay(run.cluster, run.elapsedMs).filter(({ first }) => first === run.cluster.decree);
+    return (
+      nodesAs('proposer', run).some((proposer) => mayDecide(proposer, sent, run, links)) ||
+      nodesAs('learner', run).some((learner) => mayCollectVotes(learner, sent, run, links))
+    );
+  },
 
   leftBehind(run, links) {
     const { nodes, chosenProposal } = run.cluster;
@@ -44,7 +48,7 @@ export const decreeProspects: Prospects = {
       (learner) =>
         !knows(learner) &&
         !sources.some((source) => links.answers(learner, source, ['query', 'decision'])) &&
-        !mayCollectVotes(learner, run, links),
+        !mayCollectVotes(learner, [], run, links),
     );
   },
 };
@@ -68,18 +72,27 @@ function maySubmit(client: NodeId, { cluster: { nodes, preset } }: ShownRun): bo
 const isSame = (one: Ballot | null | undefined, other: Ballot | null): boolean =>
   one != null && other !== null && compareBallots(one, other) === 0;
 
-type Count = { readonly node: NodeId; readonly of: 'promises' | 'votes'; readonly ballot: Ballot | null };
+type Count = {
+  readonly node: NodeId;
+  readonly of: 'promises' | 'votes';
+  readonly ballot: Ballot | null;
+  /** The votes of this decree that are on their way to any node. */
+  readonly sent?: readonly SentVote[];
+};
 
-/** The answers that a node has counted stay good, whatever has become of their senders. */
-function reachesQuorum({ node, of, ballot }: Count, coming: readonly NodeView[], run: ShownRun): boolean {
+/** The answers that a node has counted or is about to stay good, whatever has become of their senders. */
+function reachesQuorum({ node, of, ballot, sent = [] }: Count, coming: readonly NodeView[], run: ShownRun): boolean {
   const tally = run.cluster.activity?.progressOf(node)[of];
   const counted = tally?.decree === run.cluster.decree && isSame(tally.ballot, ballot) ? tally.from : [];
   const { phase1, phase2 } = quorumsOf(run);
-  return new Set([...counted, ...coming.map((voter) => voter.node)]).size >= (of === 'votes' ? phase2 : phase1);
+  const arriving = sent.filter((vote) => vote.to === node && isSame(vote.ballot, ballot)).map(({ from }) => from);
+  return (
+    new Set([...counted, ...arriving, ...coming.map((voter) => voter.node)]).size >= (of === 'votes' ? phase2 : phase1)
+  );
 }
 
 /** Whether the proposer can get a value and its promises, and it or a learner the votes. */
-function mayDecide(proposer: NodeId, run: ShownRun, links: Links): boolean {
+function mayDecide(proposer: NodeId, sent: readonly SentVote[], run: ShownRun, links: Links): boolean {
   const { nodes } = run.cluster;
   const own = nodes.get(proposer);
   if (own === undefined || own.mustAbstain || !links.runs(proposer)) return false;
@@ -97,16 +110,21 @@ function mayDecide(proposer: NodeId, run: ShownRun, links: Links): boolean {
         links.passes(node, counter, 'accepted') &&
         (links.passes(proposer, node, 'accept') || (counter !== proposer && isSame(acceptedProposal?.ballot, ballot))),
     );
-    return reachesQuorum({ node: counter, of: 'votes', ballot }, voting, run);
+    return reachesQuorum({ node: counter, of: 'votes', ballot, sent }, voting, run);
   });
 }
 
 /** A learner needs no proposer for a value that is chosen: it asks the acceptors for their votes. */
-function mayCollectVotes(learner: NodeId, run: ShownRun, links: Links): boolean {
+function mayCollectVotes(learner: NodeId, sent: readonly SentVote[], run: ShownRun, links: Links): boolean {
+  if (!links.runs(learner)) return false;
   const answering = votersOf(run).filter(({ node }) => links.answers(learner, node, ['query', 'accepted']));
-  return answering.some(({ acceptedProposal }) => {
-    const ballot = acceptedProposal?.ballot ?? null;
+  const votes = [
+    ...answering.map(({ acceptedProposal }) => acceptedProposal),
+    ...sent.filter(({ to }) => to === learner),
+  ];
+  return votes.some((vote) => {
+    const ballot = vote?.ballot ?? null;
     const alike = answering.filter((voter) => isSame(voter.acceptedProposal?.ballot, ballot));
-    return reachesQuorum({ node: learner, of: 'votes', ballot }, alike, run);
+    return reachesQuorum({ node: learner, of: 'votes', ballot, sent }, alike, run);
   });
 }

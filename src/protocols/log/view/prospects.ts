@@ -2,13 +2,13 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import { commandsOf } from '../../../paxos/encoding/command.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
-import type { Links } from '../../../views/cluster/links.js';
+import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../../views/requests/request.js';
 import { membershipStatusOf } from '../../../views/trace/node-view.js';
 import { currentProposal } from '../../../views/trace/slots.js';
-import { ableVoters, appliedBelow, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
+import { ableVoters, appliedBelow, arrivingVoters, mayCountQuorum, mayLead } from '../../slots/view/prospects.js';
 import { slotQuorums } from '../../slots/view/standing.js';
 import { isMembersOperation } from '../core/membership/membership.js';
 
@@ -19,8 +19,11 @@ export const logProspects: Prospects = {
   mayAnswer(request, run, links) {
     if (!mayBootstrap(run, links)) return false;
     const leaders = ableVoters(run).filter((node) => mayLead(node, run, links) || mayResume(node, run));
+    const sent = votesOnTheirWay(run.cluster, run.elapsedMs);
     return waitingClients(request, run).some((client) =>
-      slotsOfWaiting(client, request, run).some((placed) => mayBeServed({ ...placed, client, leaders }, run, links)),
+      slotsOfWaiting(client, request, run).some((placed) =>
+        mayBeServed({ ...placed, client, leaders, sent }, run, links),
+      ),
     );
   },
 
@@ -78,9 +81,13 @@ function slotsOfWaiting(client: NodeId, only: ClientRequest | null, run: Decidin
   return [...bySlot.values(), ...(found.size < Math.max(1, count) ? [{ slot: null, isChange: false }] : [])];
 }
 
-type Service = Placed & { readonly client: NodeId; readonly leaders: readonly NodeId[] };
+type Service = Placed & {
+  readonly client: NodeId;
+  readonly leaders: readonly NodeId[];
+  readonly sent: readonly SentVote[];
+};
 
-function mayBeServed({ client, slot, isChange, leaders }: Service, run: DecidingRun, links: Links): boolean {
+function mayBeServed({ client, slot, isChange, leaders, sent }: Service, run: DecidingRun, links: Links): boolean {
   const replicas = nodesAs('replica', run);
   const voters = ableVoters(run);
   /** Directly, or through a replica that forwards. */
@@ -98,7 +105,8 @@ function mayBeServed({ client, slot, isChange, leaders }: Service, run: Deciding
     replicas.some((via) => links.passes(server, via, 'decisions') && links.passes(via, node, 'decisions'));
   const mayDecide = (leader: NodeId): boolean => {
     const coming = voters.filter((voter) => links.answers(leader, voter, ['slot-accept', 'slot-accepted']));
-    return mayCountQuorum(leader, coming, run);
+    const arriving = slot === null ? [] : arrivingVoters({ counter: leader, slot }, sent, run);
+    return mayCountQuorum(leader, [...coming, ...arriving], run);
   };
   const mayRead = (leader: NodeId): boolean =>
     voters.filter((voter) => links.answers(leader, voter, ['heartbeat', 'replica-status'])).length >=
