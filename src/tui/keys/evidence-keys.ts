@@ -1,10 +1,10 @@
 /** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
-import { type Decree, decreeNumber } from '../../paxos/ballot.js';
+import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
 import { decreeRangeOf } from '../../views/diagram/row-text.js';
 import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
-import { isSlotPaneFocused, slotState, slotToExplain } from '../panes/slot-pane.js';
+import { isSlotChosen, isSlotPaneFocused, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
 import { leaveEvidence, showEvidence, stepGuide } from '../state/guide.js';
@@ -128,7 +128,7 @@ const mayExplainDecision: Permission = (state, facts) => {
       : null;
   }
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
-  if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts), state, facts);
+  if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts).slot, state, facts);
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
   // The user can press `y` as soon as any node has learned the decision, or a quorum has accepted a value.
@@ -146,7 +146,7 @@ export const certificateKey: KeySection = {
       rank: viewerRank(null, 8),
       hint: 'why',
       currentHint: ({ overlay }) => (overlay?.type === 'certificate' ? '' : null),
-      label: 'explain why a value was chosen. First select a node, a slot or a row of the diagram',
+      label: 'explain why a value was chosen: that of the second row, or of the selected slot or row of the diagram',
       effect: showCertificate,
       whyUnavailable: mayExplainDecision,
     },
@@ -155,10 +155,11 @@ export const certificateKey: KeySection = {
 
 export function showCertificate(state: State, facts: RunFacts): Transition {
   const violation = violationToExplain(state, facts);
-  const isOfWholeRun = violation !== undefined;
-  const decree = isOfWholeRun ? decreeOfViolation(violation, facts) : decreeToExplain(state, facts);
-  const overlay = { type: 'certificate', decree, offset: 0, ...(isOfWholeRun ? { isOfWholeRun } : {}) } as const;
-  return transitionTo({ ...state, overlay });
+  const subject =
+    violation === undefined
+      ? decreeToExplain(state, facts)
+      : { decree: decreeOfViolation(violation, facts), isOfWholeRun: true };
+  return transitionTo({ ...state, overlay: { type: 'certificate', offset: 0, ...subject } });
 }
 
 /** Returns the violation that the user is viewing, either on its own page or in the diagram. */
@@ -167,14 +168,13 @@ function violationToExplain({ overlay, evidence }: State, { verdict }: RunFacts)
   return index === undefined ? undefined : verdict.violations[index];
 }
 
-/** Returns the decree of the selected row, slot or node. */
-function decreeToExplain(state: State, facts: RunFacts): Decree | null {
+/** Returns the decree of the selected row, or else the open decree, or else a slot. */
+function decreeToExplain(state: State, facts: RunFacts): { decree: Decree | null; laggard?: NodeId } {
   const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
-  if (ofRow !== null) return ofRow;
-  const open = protocolScreenOf(facts).openDecree(facts);
-  if (open !== null) return open;
-  const slot = slotToExplain(state, facts);
-  return slot === null ? null : decreeNumber(slot);
+  const decree = ofRow ?? protocolScreenOf(facts).openDecree(facts);
+  if (decree !== null) return { decree };
+  const { slot, ...whose } = slotToExplain(state, facts);
+  return { decree: slot === null ? null : decreeNumber(slot), ...whose };
 }
 
 /** The decree, or slot, that the row at the cursor is about; null if there is none. */
@@ -192,12 +192,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 
 /** Returns the error to show if the slot has no decision to explain, or else null. */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
-  if (slot !== null) {
-    // The `y` key also works for a slot that is chosen (accepted by a quorum), but that no node has learned yet.
-    const state = slotState(facts.slots.slotAt(slot), facts);
-    const isOpen = slot >= facts.slots.firstSlot && state !== 'chosen' && state !== 'decided';
-    return isOpen ? `Slot ${slot} is not decided ${yetText(facts)}.` : null;
-  }
+  if (slot !== null) return isSlotChosen(slot, facts) ? null : `Slot ${slot} is not decided ${yetText(facts)}.`;
   if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
   const node = nodeOf(facts, screen.selected);
   if (node === null || node.replica === null)

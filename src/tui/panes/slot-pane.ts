@@ -23,6 +23,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
+import { headlineOf } from '../picture/headline.js';
 import { shownPane } from '../state/view.js';
 
 /** Widths of the columns. The command takes the remaining width. */
@@ -217,21 +218,38 @@ export function slotHasWords(slot: number, words: string, facts: RunFacts): bool
 /** The selected slot, or else the newest one; null if there is none. */
 export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
 
+/** `laggard` is set if the slot is the last that this node has applied, and a later one is decided. */
+type SlotToExplain = { readonly slot: number | null; readonly laggard?: NodeId };
+
 /**
  * Returns the slot whose decision to explain when the user presses `y` ("why"). The first case that applies wins:
  * 1. A slot page is open, or the slot pane has the focus: the selected slot.
- * 2. The selected node applies slots: its last applied slot.
- * 3. The selected node is a proposer or acceptor: the cluster's last decided slot.
- * 4. Otherwise: null.
+ * 2. The selected node runs, applies slots, and lacks a decided one: its last applied slot.
+ * 3. The second row names a chosen slot: that one.
+ * 4. The selected node applies slots: its last applied slot.
+ * 5. The selected node is a proposer or acceptor: the cluster's last decided slot.
  */
-export function slotToExplain(state: State, facts: RunFacts): number | null {
-  if (state.overlay?.type === 'slot') return state.overlay.slot;
-  if (isSlotPaneFocused(state, facts)) return slotAtCursor(facts);
+export function slotToExplain(state: State, facts: RunFacts): SlotToExplain {
+  if (state.overlay?.type === 'slot') return { slot: state.overlay.slot };
+  if (isSlotPaneFocused(state, facts)) return { slot: slotAtCursor(facts) };
   const node = nodeOf(facts, state.selected);
-  if (node?.replica == null) return null;
-  if (protocolScreenOf(facts).slotPane.isExecutor(node)) return node.replica.lastAppliedSlot;
-  return facts.cluster.logView?.lastDecidedSlot ?? null;
+  const own = node === null ? { slot: null } : newestSlotOf(node, facts);
+  if (own.laggard !== undefined && node?.processState === 'up') return own;
+  const { slot = null } = headlineOf(facts);
+  return slot !== null && isSlotChosen(slot, facts) ? { slot } : own;
 }
+
+function newestSlotOf(node: NodeView, facts: RunFacts): SlotToExplain {
+  if (node.replica === null) return { slot: null };
+  const lastDecided = facts.cluster.logView?.lastDecidedSlot ?? null;
+  if (!protocolScreenOf(facts).slotPane.isExecutor(node)) return { slot: lastDecided };
+  const slot = node.replica.lastAppliedSlot;
+  return (slot ?? -1) < (lastDecided ?? -1) ? { slot, laggard: node.node } : { slot };
+}
+
+/** Whether a quorum has accepted a value, even if no node has learned this yet. Only decided slots leave memory. */
+export const isSlotChosen = (slot: number, facts: RunFacts): boolean =>
+  slot < facts.slots.firstSlot || ['chosen', 'decided'].includes(slotState(facts.slots.slotAt(slot), facts));
 
 /**
  * The state of a slot. 'hole' means that nothing is known about the slot, although a higher slot is in use. 'chosen'

@@ -30,6 +30,8 @@ export type Outcome = {
 export type TypedOutcome = Outcome & {
   /** The text for a row whose badge shows this value as decided in this slot. */
   readonly besideDecision?: { readonly value: string; readonly slot: number | null; readonly text: string };
+  /** The slot that the text names. */
+  readonly slot?: number | null;
   /** Set if the text says why the request gets no further. */
   readonly isStuck?: true;
 };

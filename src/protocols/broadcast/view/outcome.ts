@@ -37,5 +37,5 @@ export function broadcastValueOutcome(typed: TypedCommand, run: ShownRun): Typed
   const value = quotedValue(textOfBytes(typed.operation));
   if (typed.place === null) return unansweredOutcome(value, typed, run);
   const place = `number ${formatThousands(typed.place)} in the learners' order`;
-  return { text: `${value} is ${place}, in slot ${typed.slot}`, tone: 'good' };
+  return { text: `${value} is ${place}, in slot ${typed.slot}`, slot: typed.slot, tone: 'good' };
 }

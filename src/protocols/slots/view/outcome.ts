@@ -48,7 +48,7 @@ export function unansweredOutcome(what: string, typed: TypedCommand, run: ShownR
   const { slot, isDecided, refusal, isForgotten } = typed;
   const client = labelIn(run, typed.client);
   if (refusal !== null) return { text: `${client} did not send ${what}: ${plainIgnoredReason(refusal)}`, tone: 'warn' };
-  if (isDecided) return { text: `${what} is decided in slot ${slot}`, tone: 'good' };
+  if (isDecided) return { text: `${what} is decided in slot ${slot}`, slot, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (isForgotten || node === undefined || !isAlive(node))
     return { text: `${client} went down before ${what} was answered. It may still be decided`, tone: 'warn' };

@@ -1,6 +1,6 @@
 /** The page that explains why a value was decided. If two values were decided, the explanations stand side by side. */
 import { clockText } from '../../state/clock.js';
-import { decisionUnitIn, type RunFacts } from '../../state/facts.js';
+import { decisionUnitIn, nodeLabelIn, type RunFacts } from '../../state/facts.js';
 import type { State } from '../../state/state.js';
 import { certificateLines, decidedText } from '../../../checker/certificate/certificate-sentences.js';
 import { formatList } from '../../../views/words/words.js';
@@ -55,7 +55,12 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
     decisionReasons.missingRecordsReason === null
       ? []
       : [missingRecordsTexts[decisionReasons.missingRecordsReason], ''];
-  const lines = [...gap, ...sideBySide(blocks, columns - 2)].map(printable);
+  const laggard = overlay?.type === 'certificate' ? overlay.laggard : undefined;
+  const whose =
+    laggard === undefined
+      ? []
+      : [`This is the newest slot of the selected node, ${nodeLabelIn(facts, laggard)}, which is behind.`, ''];
+  const lines = [...whose, ...gap, ...sideBySide(blocks, columns - 2)].map(printable);
   const place = `${decisionUnitIn(facts)} ${decisionReasons.decree}`;
   return {
     title: `Why ${values} ${verb} ${isChosen ? 'chosen' : 'decided'} in ${place}${then}`,
