@@ -286,3 +286,20 @@ test('a preset that is about to propose does not ask the user to', async () => {
   expect(await headerOf('faults=[]')).toContain('press p');
   expect(await headerOf()).not.toContain('press p');
 });
+
+test.each([
+  ['"green tea"', '"green tea"'],
+  ['Zürich', '"Zürich"'],
+  ['"a \\"b\\""', `'a "b"'`],
+  ['"(none)"', `'"(none)"'`],
+])('the stored value %s is answered as %s', { tags: 'slow' }, async (stored, shown) => {
+  const run = await openRun('replicas', 10_000);
+  for (const operation of [`put k ${stored}`, 'get k']) {
+    await run.enter(['p'], operation);
+    run.wait(5_000);
+  }
+  expect(run.facts().cluster.typedCommand?.answer).toBe(stored);
+  expect(headline(run.facts(), 200)).toContain(`"get k" is answered: ${shown}.`);
+  const lines = [...feedOf(run.records).eventLog.lines].filter(({ text }) => text.includes('answer to "get k"'));
+  expect(lines.at(-1)?.text.split(': ').at(-1)).toBe(shown);
+});

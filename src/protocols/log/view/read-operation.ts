@@ -53,6 +53,11 @@ function operationProblem(operation: string, app: AppName, prefix: string): stri
   if (!usageKinds.some((each) => each === kind)) return null;
   const cause = oddSpaceReason(operation) ?? oddQuoteReason(operation);
   if (cause !== null) return `${capitalized(cause)}.`;
+  if (operation.startsWith('"')) {
+    const bare = operation.replace(/^"(.*)"$|^"([^"]*)"?/, '$1$2');
+    const example = isMembersOperation(bare) ? bare : `${prefix}${workingOperation(bare, app)}`;
+    return `Leave out the quotes around the operation, as in: ${example}`;
+  }
   const [verb = ''] = operation.split(/\s+/);
   const verbs = appVerbs(app);
   const form = operationUsage(app).find((each) => each.split(' ')[0] === verb);

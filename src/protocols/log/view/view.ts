@@ -4,7 +4,7 @@ import { logAwaited } from './awaited.js';
 import { slotNews } from '../../slots/view/news.js';
 import { quotedValue, type TypedOutcome } from '../../../views/cluster/outcome.js';
 import type { ProtocolView } from '../../../views/protocol-view.js';
-import type { ShownRun } from '../../../views/cluster/node-cells.js';
+import { logViewOf, type ShownRun } from '../../../views/cluster/node-cells.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { createSlotNarrator } from '../../slots/view/narrator.js';
 import { createSlotTracker } from '../../slots/view/node-tracker.js';
@@ -13,7 +13,7 @@ import { logTimerWaits } from '../core/timing.js';
 import { logOutcome } from './outcome.js';
 import { unansweredOutcome } from '../../slots/view/outcome.js';
 import { plainDiagramWords } from '../../../views/diagram/diagram-words.js';
-import { plainResult, withMemberNames } from '../../../views/words/recorded-words.js';
+import { resultText } from './request-sentences.js';
 import { problemOfOperation } from '../../slots/view/typed-command.js';
 import { replicaSentences } from './replica-sentences.js';
 import { slotMark, slotMessageAction } from '../../slots/view/diagram-words.js';
@@ -47,8 +47,8 @@ function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome | nu
   const { slot, isDecided, isRead, answer } = typed;
   const operation = quotedValue(typed.operation);
   if (answer === null) return unansweredOutcome(operation, typed, run);
-  const result = `is answered: ${quotedValue(withMemberNames(plainResult(answer)))}`;
+  const result = `is answered: ${quotedValue(resultText(typed.operation, answer, logViewOf(run).settings.app))}`;
   const where = isDecided ? `, in slot ${slot}` : isRead ? '. A read takes no slot' : '';
   const besideDecision = { value: typed.operation, slot, text: `it ${result}` };
-  return { text: `${operation} ${result}${where}`, besideDecision, tone: 'good' };
+  return { text: `${operation} ${result}${where}`, slot: isDecided ? slot : null, besideDecision, tone: 'good' };
 }
