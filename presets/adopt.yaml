@@ -16,7 +16,7 @@ headless: normal
 expect: { outcome: decided, within: 10s }
 captions:
   - when: a3 accepts tea
-    say: "Only a3 gets to vote for tea. That is no majority, so nothing is chosen. The cut keeps c7 from taking tea to p1 or p2."
+    say: "Only a3 gets to vote for tea. That is no majority, so nothing is chosen. Tea's client, c7, is cut off from p1 and p2."
   - when: a5 crashes
     say: "Nobody can ask a5 now whether it voted for tea too. And without a5, every majority includes a3."
   - when: p1 adopts

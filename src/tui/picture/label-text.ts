@@ -38,9 +38,13 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
   // A list of slots says more than the number of the messages that carry them.
   const times = count > 1 && (detail !== '' || slots.length === 0) ? `×${count}` : '';
   const rest = words(state === 'held' ? 'held' : '', otherCount > 0 ? `+${otherCount}` : '');
+  // Without the comma, "held" would read as a part of the value before it.
+  const withRest = (phrase: string, factor = ''): string =>
+    words(words(phrase, factor) + (state === 'held' && detail !== '' && phrase !== verb ? ',' : ''), rest);
   // Names tell the count, unless one node has sent several.
-  const named = (names: string, phrase: string): string => words(names, phrase, count > pairCount ? times : '', rest);
-  const nameless = (phrase: string): readonly string[] => [words(phrase, times, rest), words(phrase, rest)];
+  const named = (names: string, phrase: string): string =>
+    words(names, withRest(phrase, count > pairCount ? times : ''));
+  const nameless = (phrase: string): readonly string[] => [withRest(phrase, times), withRest(phrase)];
   const contents = contentsOf(label, detail);
   const [content = ''] = contents;
   const phrases = contents.map((each) => verb + each);
@@ -66,7 +70,7 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
   const tightly = (text: string): string | undefined => (widthOf(text) <= room + labelPadding ? text : undefined);
   // A piece of a value says less than the sender's name, but that a promise reports a vote says more.
   const voteAlone = (): string | undefined =>
-    fitting([...cutBehind((phrase) => words(phrase, rest)), ...nameless(`${verb}+vote`)]) ?? tightly(`${verb}+vote`);
+    fitting([...cutBehind((phrase) => withRest(phrase)), ...nameless(`${verb}+vote`)]) ?? tightly(`${verb}+vote`);
   const text =
     (content === '' ? undefined : fitting(phrases.flatMap(nameless))) ??
     fitting(cutBehind((phrase) => named(ends, phrase))) ??

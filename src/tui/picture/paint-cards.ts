@@ -200,14 +200,29 @@ function paintLine(grid: Grid, card: Card, place: CardPlace, { isSelected, isInT
   // The tick of a decided value stands in the gap behind the name, if the value or a fault fills the cell.
   const isTickLeftOut = isTicked && card.presence === 'up' && !spans.some(({ text }) => text === tick.text);
   if (spans[0]?.decides !== undefined || isTickLeftOut) grid.put(x + nameWidth + 1, y, '✓', 'dim');
-  grid.putSpans(x + nameWidth + 2, y, spans, room, isDead ? 'bad' : null);
+  grid.putSpans(x + nameWidth + 2, y, withWideDividers(spans, room), room, isDead ? 'bad' : null);
 }
 
 type Spans = readonly Span[];
 
 const tick = span('✓', 'dim');
 
-const headed = (first: Span | null, spans: Spans): Spans => (first === null ? spans : [first, span(' '), ...spans]);
+/** Parts a word from a value, in the room of a space. */
+const divider = span('|', 'dim');
+
+/** Dividers become the usual dots, if that fits. */
+function withWideDividers(spans: Spans, room: number): Spans {
+  const wide = spans.map((each) => (each === divider ? span(' · ', 'dim') : each));
+  return spansWidth(wide) <= room ? wide : spans;
+}
+
+/** A word right before a value would read as a part of it, as in "cut tea". A mark of one column does not. */
+function headed(first: Span | null, spans: Spans): Spans {
+  if (first === null) return spans;
+  const next = spans.find(({ text }) => text !== '');
+  if (next?.isValue !== true || widthOf(first.text) === 1) return [first, span(' '), ...spans];
+  return [first, next.decides === undefined ? divider : tick, ...spans];
+}
 
 /** What is wrong with the node, in its usual words and in a short one. Empty if nothing is. */
 const troubleWords = ({ trouble }: Card): Spans =>
@@ -297,7 +312,8 @@ function factsLine(card: Card, room: number, values: ValuesInSight): Spans {
     firstWhole(valuesAlone.slice(-1)) ??
     firstWhole(lineWithoutValue === undefined ? [] : [lineWithoutValue]) ??
     fitted(headed(role, headed(faults.at(-1) ?? null, shortest)), room, values);
-  const withStanding = isUp && role === null && standing !== null ? [...text, span(' '), standing] : text;
+  const gap = text.at(-1)?.isValue === true ? divider : span(' ');
+  const withStanding = isUp && role === null && standing !== null ? [...text, gap, standing] : text;
   return fits(withStanding) ? withStanding : text;
 }
 

@@ -28,7 +28,7 @@ export type Route = {
 
 type Convoy = Omit<Route, 'y' | 'hasRowBelow' | 'wire'>;
 
-/** A message stays in sight for many frames, and a large batch is slow to read. */
+/** A message stays in sight for many frames, and a large batch is slow to read. Only a decree's label can change. */
 const labels = new WeakMap<Message, MessageLabel>();
 
 export function routesOf(
@@ -47,7 +47,7 @@ export function routesOf(
     const wall = message.stopsAtWall ? wallBetween(message, sides, arrangement) : null;
     const convoys = getOrAdd(convoysByWire, wall === null ? to : from, () => []);
     const label = labels.get(message.message) ?? picture.labelOf(message.message);
-    labels.set(message.message, label);
+    if (!('decree' in message.message)) labels.set(message.message, label);
     const count = message.copies * (label.count ?? 1);
     convoys.push({ messages: [message], label, count, otherCount: 0, state: message.state, wall });
     sending.add(from);

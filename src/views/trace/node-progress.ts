@@ -23,8 +23,8 @@ export const recentEntriesMax = 64;
 export class NodeProgress {
   promises: Tally | null = null;
   votes: Tally | null = null;
-  /** The value that the node last proposed. */
-  offer: { readonly decree: Decree; readonly value: string } | null = null;
+  /** What the node last proposed. */
+  offer: (Proposal & { readonly decree: Decree }) | null = null;
   /** In the newest single decree: the first value that a client asked of the proposer, and its newest proposal. */
   proposing: { readonly decree: Decree; readonly own: string | null; readonly proposal: Proposal | null } | null = null;
   /** When a client last began an operation, and so stopped showing its previous answer. */
@@ -92,7 +92,7 @@ export class NodeProgress {
         Object.assign(this, new NodeProgress());
         break;
       case 'propose':
-        this.offer = { decree: event.decree, value: event.proposal.value };
+        this.offer = { ...event.proposal, decree: event.decree };
         this.#propose(event.decree, null, event.proposal);
         break;
       case 'invoke':

@@ -38,9 +38,13 @@ const shortVerbs: typeof plainVerbs = {
 /** The labels whose first word is not the verb of a message to their card. `isNeeded` also finds those that are cut or left out. */
 function brokenVerbs(painted: Painted, { facts, messages }: Moment, isNeeded: boolean): readonly string[] {
   return readMessages(painted).flatMap(({ label, words, reached }) => {
-    const verbs = messages
-      .filter(({ to }) => reached.length === 0 || reached.includes(nodeLabelIn(facts, to)))
-      .flatMap(({ message: { type } }) => [plainVerbs[type] ?? messageName(type), shortVerbs[type]]);
+    const arriving = messages.filter(({ to }) => reached.length === 0 || reached.includes(nodeLabelIn(facts, to)));
+    // A message of an earlier decree says so first, and on a narrow wire only that.
+    const verbs = arriving.flatMap(({ message }) =>
+      'decree' in message && message.decree < facts.cluster.decree
+        ? ['old']
+        : [plainVerbs[message.type] ?? messageName(message.type), shortVerbs[message.type]],
+    );
     const [verb = ''] = words
       .replace(/×\d+|\+\d+|\bheld\b/g, '')
       .trim()
