@@ -82,6 +82,29 @@ test('a replacement is announced by both prompts and told by the log, and the ol
   expect(run.header()).toContain('DECIDED tea  "milk" is not chosen');
 });
 
+test.each([
+  ['tea', 'milk'],
+  ['milk', 'tea'],
+])('of two typed rivals, the second row names %s if %s wins', async (loser, winner) => {
+  const run = await openRun('run2');
+  const proposerOf = { tea: 'p0', milk: 'p1' };
+  await run.command('kill p2');
+  await run.command('pause p0 p1');
+  for (const [value, proposer] of Object.entries(proposerOf)) await run.propose(`${value} ${proposer}`);
+  await run.command(`resume ${winner === 'tea' ? 'p0' : 'p1'}`);
+  await run.pass(5_000);
+  expect(run.header()).toContain(`DECIDED ${winner}  "${loser}" is not chosen`);
+});
+
+test('a value that was typed twice is not its own rival', async () => {
+  const run = await openRun('run3');
+  await run.command('kill p0');
+  for (const value of ['tea', 'tea']) await run.propose(value);
+  await run.command('restart p0');
+  await run.pass(5_000);
+  expect(run.header()).toMatch(/DECIDED tea (?!.*not chosen)/);
+});
+
 test("where all clients have a value, a preset's value is replaced before a typed one", async () => {
   const run = await openRun('run3');
   await run.command('kill p0');

@@ -25,6 +25,8 @@ export type TypedValue = {
   readonly isForgotten: boolean;
   /** The decision. `lostReason` is null if the typed value won. */
   readonly outcome: { readonly winner: Proposal; readonly lostReason: LostReason | null } | null;
+  /** The newest other value that was typed for this decree before. It has no rival itself. */
+  readonly rival?: TypedValue;
 };
 
 /** An operation of a replicated log, or a value of an atomic broadcast. */

@@ -5,7 +5,7 @@ import type { LostReason, TypedValue } from '../../../views/trace/typed-request.
 import { type ShownRun, formatBallotIn } from '../../../views/cluster/node-cells.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 
-/** Returns null while the value is on its way, and if it has won: the steps and the state say that. */
+/** Returns null while the value is on its way, and if it has won without a rival: the steps and the state say that. */
 export function valueOutcome(typed: TypedValue, run: ShownRun): TypedOutcome | null {
   const { outcome } = typed;
   const value = quotedValue(typed.value);
@@ -26,7 +26,7 @@ export function valueOutcome(typed: TypedValue, run: ShownRun): TypedOutcome | n
   }
   const { winner, lostReason } = outcome;
   const ballot = formatBallotIn(run, winner.ballot);
-  if (lostReason === null) return null;
+  if (lostReason === null) return typed.rival?.outcome == null ? null : valueOutcome(typed.rival, run);
   const why = lostReasonText(lostReason, quotedValue(winner.value), ballot, run);
   return { text: `${value} is not chosen: ${why}`, tone: 'warn' };
 }

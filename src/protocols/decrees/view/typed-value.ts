@@ -13,6 +13,8 @@ const unsent = { proposer: null, holders: [], isForgotten: false };
 export class TypedValueFold {
   /** The newest typed value of the current decree. */
   private typed: TypedValue | null = null;
+  /** The newest other value that was typed before it. */
+  private rival: TypedValue | null = null;
   /** What each proposer has last proposed in the current decree. */
   private proposals = new Map<NodeId, ProposeEffect>();
 
@@ -23,45 +25,39 @@ export class TypedValueFold {
   openDecree(): void {
     this.proposals.clear();
     this.typed = null;
+    this.rival = null;
   }
 
   /** @param decided The decision of the current decree that was known before this step. */
   foldStep({ node, input, effects }: StepRecord, decree: Decree, decided: Proposal | null): TypedValue | null {
     if (input.type === 'propose' && input.requestId === typedRequestId && input.decree === decree) {
       const outcome = decided === null ? null : { winner: decided, lostReason: lateReason(decided, input.value) };
+      if (this.typed?.value !== input.value) this.rival = this.typed;
       this.typed = { decree, client: node, value: input.value, ...unsent, outcome };
     }
-    // A restarted client is told its value again. That is not a new proposal.
-    if (input.type === 'plan-value' && input.value !== null && input.decree === decree && this.typed === null)
-      this.typed = { decree, client: node, value: input.value, ...unsent, outcome: null };
-    this.#foldInput(node, input);
-    for (const effect of effects) if ('decree' in effect && effect.decree === decree) this.#foldEffect(node, effect);
-    return this.typed;
-  }
-
-  #foldInput(node: NodeId, input: Input): void {
-    const { typed } = this;
-    if (typed === null || typed.outcome !== null) return;
-    const isOurs = ({ decree, value }: { readonly decree: Decree; readonly value: string | null }): boolean =>
-      decree === typed.decree && value === typed.value;
-    const others = (): readonly NodeId[] => typed.holders.filter((holder) => holder !== node);
-    if (input.type === 'boot')
-      this.typed = { ...typed, holders: others(), isForgotten: typed.isForgotten || node === typed.client };
-    else if (input.type === 'plan-value' && isOurs(input)) this.typed = { ...typed, isForgotten: false };
-    else if (input.type === 'message' && input.message.type === 'request' && isOurs(input.message))
-      this.typed = { ...typed, holders: [...others(), node] };
-  }
-
-  #foldEffect(node: NodeId, effect: Effect): void {
-    if (effect.type === 'propose') this.proposals.set(node, effect);
-    const { typed } = this;
-    if (typed === null || typed.outcome !== null) return;
-    if (effect.type === 'submit' && node === typed.client) this.typed = { ...typed, proposer: effect.proposer };
-    if (effect.type === 'failover' && node === typed.client) this.typed = { ...typed, proposer: effect.to };
-    if (effect.type === 'chosen' || effect.type === 'decide') {
-      const winner = effect.proposal;
-      this.typed = { ...typed, outcome: { winner, lostReason: this.#lostReason(typed, winner) } };
+    // A restarted client is told its value again. That is not a new proposal. And the value that opens a decree may be
+    // reported after the one that was typed next.
+    if (input.type === 'plan-value' && input.value !== null && input.decree === decree) {
+      const first = { decree, client: node, value: input.value, ...unsent, outcome: null };
+      if (this.typed === null) this.typed = first;
+      else if (this.typed.value !== input.value) this.rival ??= first;
     }
+    const ofDecree = effects.filter((effect) => 'decree' in effect && effect.decree === decree);
+    for (const effect of ofDecree) if (effect.type === 'propose') this.proposals.set(node, effect);
+    const afterStep = (before: TypedValue): TypedValue =>
+      ofDecree.reduce((typed, effect) => this.#afterEffect(typed, node, effect), afterInput(before, node, input));
+    this.typed &&= afterStep(this.typed);
+    this.rival &&= afterStep(this.rival);
+    return this.typed === null || this.rival === null ? this.typed : { ...this.typed, rival: this.rival };
+  }
+
+  #afterEffect(typed: TypedValue, node: NodeId, effect: Effect): TypedValue {
+    if (typed.outcome !== null) return typed;
+    if (effect.type === 'submit' && node === typed.client) return { ...typed, proposer: effect.proposer };
+    if (effect.type === 'failover' && node === typed.client) return { ...typed, proposer: effect.to };
+    if (effect.type !== 'chosen' && effect.type !== 'decide') return typed;
+    const winner = effect.proposal;
+    return { ...typed, outcome: { winner, lostReason: this.#lostReason(typed, winner) } };
   }
 
   #lostReason({ value, proposer }: TypedValue, winner: Proposal): LostReason | null {
@@ -71,6 +67,18 @@ export class TypedValueFold {
     const from = own.adoptedFrom;
     return from === null ? { kind: 'kept-first', proposer } : { kind: 'adopted', proposer, from };
   }
+}
+
+function afterInput(typed: TypedValue, node: NodeId, input: Input): TypedValue {
+  if (typed.outcome !== null) return typed;
+  const isOurs = ({ decree, value }: { readonly decree: Decree; readonly value: string | null }): boolean =>
+    decree === typed.decree && value === typed.value;
+  const others = (): readonly NodeId[] => typed.holders.filter((holder) => holder !== node);
+  if (input.type === 'boot')
+    return { ...typed, holders: others(), isForgotten: typed.isForgotten || node === typed.client };
+  if (input.type === 'plan-value' && isOurs(input)) return { ...typed, isForgotten: false };
+  const isReceived = input.type === 'message' && input.message.type === 'request' && isOurs(input.message);
+  return isReceived ? { ...typed, holders: [...others(), node] } : typed;
 }
 
 const lateReason = (decided: Proposal, value: string): LostReason | null =>
