@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { nodesUp } from '../../src/tui/panes/nodes-up.js';
+import { nodeNamed } from '../../src/tui/state/facts.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { isInLogOf } from '../../src/views/sentences/line-filter.js';
 import { factsOf, feedOf, headline, press, screenOf, stateAt } from './scene.js';
@@ -69,4 +70,19 @@ test('r restarts it, though it refuses a node that runs', async () => {
     press(stateAt(80, 24, { selected: a1 }), factsOf(feedOf(records)), 'r').commands;
   expect(commandsOf(recordsWith())).toEqual([]);
   expect(commandsOf(recordsWith({}))).toMatchObject([{ request: { type: 'restart', node: a1 } }]);
+});
+
+test.each([
+  ['run3', 'c5', { client: 6 }],
+  ['replicas', 'c3', { client: null }],
+])('in %s, a typed value avoids %s while it is not responding, even if selected', async (preset, label, wanted) => {
+  const { records, pass } = await openDashboard(preset);
+  await pass(100);
+  const node = nodeNamed(factsOf(feedOf(records)), label)?.node ?? a1;
+  const { atMs = 0 } = records.at(-1) ?? {};
+  const sequence = records.filter((record) => record.node === null).length;
+  const note = { kind: 'note', node: null, incarnation: 1, atMs, sequence, level: 'warning', text: '' } as const;
+  const facts = factsOf(feedOf([...records, { ...note, notResponding: node }]));
+  const { commands } = press(stateAt(80, 24, { selected: node }), facts, 'p', ...'get', 'space', 'a', 'enter');
+  expect(commands).toMatchObject([{ request: wanted }]);
 });

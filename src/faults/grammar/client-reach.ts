@@ -10,18 +10,24 @@ export type Network = {
   readonly configuration: ClusterLayout;
   readonly faults: FaultSettings;
   isRunning(node: NodeId): boolean;
+  /** Only a real process can run and not respond. */
+  isNotResponding?(node: NodeId): boolean;
 };
 
 const requestTypes: readonly RuleMessageType[] = ['request', 'client-request', 'submit', 'json:request'];
 
-/** Returns the running clients whose requests get to the most nodes, and of those the ones that can hear the answer. */
+/**
+ * Returns the running clients whose requests get to the most nodes, and of those the ones that can hear the answer.
+ * Clients that are not responding count only if no other one runs.
+ */
 export function bestPlacedClients(network: Network, proposer: NodeId | null): readonly NodeId[] {
   const running = network.configuration.clients.filter(network.isRunning);
   const scores = running.map((client) => {
+    if (network.isNotResponding?.(client) === true) return -1;
     const reached = [...nodesReachedBy(network, client, proposer)];
     return 2 * reached.length + Number(reached.some((node) => canReach(network.faults, node, client)));
   });
-  const best = scores.reduce((highest, score) => Math.max(highest, score), 0);
+  const best = scores.reduce((highest, score) => Math.max(highest, score), -1);
   return running.filter((_, index) => scores[index] === best);
 }
 

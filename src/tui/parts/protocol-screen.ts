@@ -2,8 +2,9 @@
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 import { typedRequestId, requestRejected } from '../../schema/session.js';
-import type { NodeView } from '../../views/trace/node-view.js';
-import { nodeLabelIn, nodeOf, nodesOf, type RunFacts } from '../state/facts.js';
+import { isNotResponding, type NodeView } from '../../views/trace/node-view.js';
+import { quotedUnlessNumber } from '../../views/words/words.js';
+import { nodeLabelIn, nodesOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
 import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parsedCommands } from '../state/state.js';
 import type { Column } from './column.js';
@@ -94,7 +95,7 @@ export const lostVoteWarning = 'The node will forget everything, including any p
 export const submitOperation = (facts: RunFacts, operation: string, client: NodeId | null): ScreenCommand => ({
   type: 'request',
   request: { type: 'propose', value: operation, proposer: null, client, requestId: typedRequestId },
-  doneText: submittedText(facts, `"${operation}"`, client),
+  doneText: submittedText(facts, quotedUnlessNumber(operation), client),
 });
 
 /** Submits any line of text, through the selected client if there is one. `value` is what the session gets. */
@@ -129,14 +130,14 @@ export const lastRequestsOf = (facts: RunFacts): readonly string[] => [
 /** The selected node if it is a running client, else null. */
 export function selectedRunningClient(state: State, facts: RunFacts): NodeId | null {
   const client = expectedNode(state, facts, state.selected);
-  return client?.client != null && client.processState === 'up' ? client.node : null;
+  return client?.client != null && client.processState === 'up' && !isNotResponding(client) ? client.node : null;
 }
 
 /**
- * If the selected node is a client, returns a note such as " (through the selected client, c3)". Otherwise returns an
+ * If the selected client will submit, returns a note such as " (through the selected client, c3)". Otherwise returns an
  * empty string.
  */
 export function selectedClientText(state: State, facts: RunFacts): string {
-  const client = nodeOf(facts, state.selected);
-  return client?.client == null ? '' : ` (through the selected client, ${nodeLabelIn(facts, client.node)})`;
+  const client = selectedRunningClient(state, facts);
+  return client === null ? '' : ` (through the selected client, ${nodeLabelIn(facts, client)})`;
 }

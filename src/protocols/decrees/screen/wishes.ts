@@ -7,6 +7,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { nodesOf, type RunFacts } from '../../../tui/state/facts.js';
 import { expectedNetworkFaults, expectedNode, pendingWork } from '../../../tui/state/pending-requests.js';
 import type { State } from '../../../tui/state/state.js';
+import { isNotResponding } from '../../../views/trace/node-view.js';
 import { presetValueOf, requestedValueOf } from '../view/cells.js';
 
 /** A value that a client wants decided. Before the startup election ends, it has not submitted that value yet. */
@@ -53,5 +54,10 @@ function candidatesFor(proposer: NodeId | null, state: State, facts: RunFacts): 
   if (preset === null) return [];
   const faults = { seed: preset.seed, ...expectedNetworkFaults(state, facts) };
   const isRunning = (node: NodeId): boolean => expectedNode(state, facts, node)?.processState === 'up';
-  return bestPlacedClients({ configuration: preset.configuration, faults, isRunning }, proposer);
+  const isSilent = (id: NodeId): boolean => {
+    const node = expectedNode(state, facts, id);
+    return node !== null && isNotResponding(node);
+  };
+  const network = { configuration: preset.configuration, faults, isRunning, isNotResponding: isSilent };
+  return bestPlacedClients(network, proposer);
 }
