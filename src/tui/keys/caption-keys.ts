@@ -34,11 +34,20 @@ export const goOnWithDemo: KeyEffect = (before, facts) => {
     return isLookingAway(before)
       ? transitionTo(state, ...runClock)
       : transitionTo(state, ...runClock, { type: 'leave-caption' });
+  const paced = withCaptionsWaiting(state, facts);
   if (before.atEvent === null && isPauseExpected(state, facts))
-    return transitionTo(state, { type: 'request', request: { type: 'resume-cluster' }, doneText: '' });
-  if (isLookingAway(before) || runClock.length > 0) return transitionTo(state, ...runClock);
+    return transitionTo(paced, { type: 'request', request: { type: 'resume-cluster' }, doneText: '' });
+  if (paced !== state || isLookingAway(before) || runClock.length > 0) return transitionTo(paced, ...runClock);
   return transitionTo(withFooterNotice(state, 'Space goes on from a caption. z pauses a node.', 'info'));
 };
+
+/** Whoever presses Space between two captions wants to set the pace. Returns `state` itself if no caption is left. */
+function withCaptionsWaiting(state: State, facts: RunFacts): State {
+  if (state.narration === null || facts.narration?.awaitsCaption !== true) return state;
+  const narration = { ...state.narration, isSelfPaced: true };
+  // The notice fits beside the keys at 80 columns, so that the caption's rows stay where they are.
+  return withFooterNotice({ ...state, narration }, 'Captions now wait for Space.', 'info');
+}
 
 export const captionKeys: KeySection = {
   heading: 'Time',

@@ -29,7 +29,7 @@ export type NarrationState = {
   readonly played: Remark | null;
   /** Whether the run has waited at the newest remark, and has gone on. */
   readonly isRead: boolean;
-  /** Whether the user has pressed a key at a caption of this run. All later captions then wait for Space. */
+  /** Whether the user has pressed a key at a caption of this run, or Space between two. All later ones then wait. */
   readonly isSelfPaced: boolean;
 };
 

@@ -94,10 +94,10 @@ test.each([
   expect([isStopped(), store.facts.cluster.isPaused]).toEqual([false, true]);
 });
 
-test('a late Space says why nothing happens', async () => {
+test('a late Space says that the captions wait for it', async () => {
   const { type, screen } = await atFirstCaption();
   await type('space', 'space');
-  expect(screen().join()).toContain('Space goes on from a caption.');
+  expect(screen().join()).toContain('Captions now wait for Space.');
 });
 
 test('before the first step, the page about the run lists no unchecked properties', async () => {

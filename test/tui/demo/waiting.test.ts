@@ -43,6 +43,16 @@ describe.each([
     },
   );
 
+  test('a Space between two captions makes the later ones wait, and the screen says so', async () => {
+    const { store, type, until, untilCaption, isStopped, screen } = await watch('failover', optionsOf());
+    await untilCaption(1);
+    await until(() => !isStopped());
+    await type('space');
+    expect(screen().at(-1)).toMatch(/^ p propose .* Captions now wait for Space\./);
+    await untilCaption(2);
+    expect(store.state.narration?.stop).toMatchObject({ remark: { number: 2 }, wait: 'kept' });
+  });
+
   test('a Space in the first second after a countdown skips nothing, and the later captions wait', async () => {
     const { store, type, wait, untilCaption } = await watch('duel', optionsOf());
     await untilCaption(2);
@@ -63,6 +73,17 @@ describe('the hints', { tags: 'slow' }, () => {
     const { screen, untilCaption } = await watch('adopt');
     await untilCaption(1);
     expect(screen().slice(-2).join()).toMatch(/Space go on.*Z stay/);
+  });
+
+  test('a key stands once, beside the caption or in the footer', async () => {
+    const { screen, type, untilCaption } = await watch('adopt');
+    const countOf = (hint: string): number => screen().join().split(hint).length - 1;
+    for (const number of [1, 2, 3, 4]) {
+      await untilCaption(number);
+      expect([countOf('Space go on'), countOf('Z stay')]).toEqual([1, 1]);
+    }
+    await type('down');
+    expect(countOf('Space go on')).toBe(1);
   });
 
   test('End offers to read all captions again', async () => {
@@ -87,4 +108,11 @@ test('the next demo counts down again', { tags: 'slow' }, async () => {
   if (store.state.overlay !== null) await type('y');
   await untilCaption(1);
   expect(store.state.narration?.stop?.wait).toBe('countdown');
+});
+
+test('after the last caption, Space says why nothing happens', { tags: 'slow' }, async () => {
+  const { type, untilEnd, screen } = await watch('adopt');
+  await untilEnd();
+  await type('space');
+  expect(screen().join()).toContain('Space goes on from a caption. z pauses a node.');
 });
