@@ -1,7 +1,10 @@
 /** BLOCKED while votes are on their way: the cluster is paused as they leave, and then gets its faults. */
 import { describe, expect, test } from 'vitest';
-import { headline } from '../scene.js';
+import { noFault } from '../../../src/faults/settings.js';
+import { nodeId } from '../../../src/paxos/ballot.js';
+import { factsOf, feedOf, headline } from '../scene.js';
 import { command, openUser } from '../screen-checker/user.js';
+import { recordsOf } from './runs.js';
 
 const votes = { run: 'accepted', run3: 'accepted', replicas: 'slot-accepted', multicast: 'broadcast-accepted' };
 type Target = keyof typeof votes;
@@ -74,4 +77,24 @@ describe('a cluster that cannot decide is BLOCKED at once, and during resends', 
     const { watch } = await withVotesSent(target, before, after, { isPaused: after !== '' });
     expect(await watch(1_500)).toEqual(['BLOCKED']);
   });
+});
+
+test('a vote that is sent into a cut does not count, though a simulation reports its loss later', async () => {
+  const calm = await recordsOf('run', { untilMs: 10_000 });
+  const isAccept = (record: (typeof calm)[number]) =>
+    record.kind === 'step' && record.effects.some(({ type }) => type === 'propose');
+  const atMs = (calm.find(isAccept)?.atMs ?? 0) + 1;
+  const rules = [{ ...noFault, from: nodeId(1), lossRatio: 1 }];
+  const feed = feedOf([]);
+  const words: string[] = [];
+  const records = await recordsOf('run', {
+    untilMs: 20_000,
+    requests: [[atMs, { type: 'faults', rules, groups: [] }]],
+  });
+  for (const record of records) {
+    feed.addRecords([record]);
+    feed.flushReorderBuffer();
+    words.push(headline(factsOf(feed)).split(' ')[0] ?? '');
+  }
+  expect([...new Set(words.slice(words.indexOf('BLOCKED')))]).toEqual(['BLOCKED']);
 });
