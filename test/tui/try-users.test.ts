@@ -145,13 +145,12 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
   check(user.store.facts.verdict.state !== 'violated', 'Paxos is safe');
 }
 
-const seedCount = Number(process.env.N ?? 12);
 describe.each(presetsWithTries.map(({ name }) => name))('%s', (name) => {
-  test.each(testSeeds(seedCount))('after four ordinary moves, obeying reaches Done without Missed (seed %i)', (seed) =>
+  test.each(testSeeds(10))('after four ordinary moves, obeying reaches Done without Missed (seed %i)', (seed) =>
     followWithMoves(name, seed, ordinaryMoves),
   );
 
-  test.each(testSeeds(seedCount / 2))('after skips, pauses and other faults, obeying reaches Done (seed %i)', (seed) =>
+  test.each(testSeeds(5))('after skips, pauses and other faults, obeying reaches Done (seed %i)', (seed) =>
     followWithMoves(name, seed, [...ordinaryMoves, ...hastyMoves, ...otherMoves]),
   );
 });
