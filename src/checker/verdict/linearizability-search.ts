@@ -5,6 +5,9 @@
  * The search tracks all states that the object could be in. There can be several, because an unanswered operation may
  * take effect at any time, or never. When an answer arrives, we keep only the states that explain it, and forget the
  * operation.
+ *
+ * If the caller knows that a call is never answered, the search need not keep every subset of such calls. Of two states
+ * that differ only in which of them have taken effect, the one with a subset can do all that the other can.
  */
 import { getOrAdd } from '../../collections/update.js';
 
@@ -28,8 +31,9 @@ export type HistoryEvent =
 /**
  * One possibility that the search tracks. `state` is a state of the `SequentialModel`. `marks` has one character for
  * each open call: `noEffect`, or the mark of the result with which it has taken effect. Strings are quick to compare.
+ * `used` has a bit for each call that is never answered, and has taken effect.
  */
-type SearchState = { readonly state: string; readonly marks: string };
+type SearchState = { readonly state: string; readonly marks: string; readonly used: bigint };
 
 type OpenCall = {
   readonly id: number;
@@ -52,6 +56,9 @@ export class LinearizabilitySearch {
   #searchStates: SearchState[];
   /** Calls without an answer, in the order of their marks. */
   readonly #open: OpenCall[] = [];
+  /** The calls that are never answered: for each operation, their bits in `used`. */
+  readonly #neverAnswered = new Map<string, bigint>();
+  #nextBit = 1n;
   #spent = 0;
   finding: LinearizabilityResult = 'linearizable';
 
@@ -60,7 +67,7 @@ export class LinearizabilitySearch {
     private readonly model: SequentialModel,
     private readonly budget: number,
   ) {
-    this.#searchStates = [{ state: model.initialState, marks: '' }];
+    this.#searchStates = [{ state: model.initialState, marks: '', used: 0n }];
   }
 
   /** Returns the states that the object may have after the events so far. */
@@ -84,8 +91,14 @@ export class LinearizabilitySearch {
       return 0;
     }
     const tries = this.#answer(this.#placeOf(event.id), event.result, Math.min(triesMax, this.budget - this.#spent));
-    this.#spent = this.#open.length === 0 ? 0 : this.#spent + tries;
+    this.#spent = this.#open.length + this.#neverAnswered.size === 0 ? 0 : this.#spent + tries;
     return tries;
+  }
+
+  /** Adds a call that no answer will follow, in time order with the events. */
+  addNeverAnswered(operation: string): void {
+    this.#neverAnswered.set(operation, (this.#neverAnswered.get(operation) ?? 0n) | this.#nextBit);
+    this.#nextBit <<= 1n;
   }
 
   #placeOf(id: number): number {
@@ -101,20 +114,21 @@ export class LinearizabilitySearch {
     }
     const [only, other] = this.#searchStates;
     // Most operations overlap no other, and have only one order.
-    if (this.#open.length === 1 && only?.marks === '' && other === undefined) {
+    if (this.#open.length === 1 && this.#neverAnswered.size === 0 && only?.marks === '' && other === undefined) {
       const next = this.model.apply(only.state, answered.operation);
-      this.#close(place, next.result === result ? [{ state: next.state, marks: '' }] : []);
+      this.#close(place, next.result === result ? [{ state: next.state, marks: '', used: 0n }] : []);
       return 1;
     }
     const left = new SearchStates();
     const reached = new SearchStates();
-    for (const { state, marks } of this.#searchStates) reached.add(state, marks.padEnd(this.#open.length, noEffect));
+    for (const { state, marks, used } of this.#searchStates)
+      reached.add(state, marks.padEnd(this.#open.length, noEffect), used);
     const awaited = this.#open.map(({ after }) => after.map((id) => this.#placeOf(id)));
     let tries = 0;
     // The list grows while we go through it.
-    for (const { state, marks } of reached.list) {
+    for (const { state, marks, used } of reached.list) {
       if (marks[place] !== noEffect) {
-        if (marks[place] === answered.marksByResult.get(result)) left.add(state, withMark(marks, place, ''));
+        if (marks[place] === answered.marksByResult.get(result)) left.add(state, withMark(marks, place, ''), used);
         continue;
       }
       for (const [at, call] of this.#open.entries()) {
@@ -125,7 +139,19 @@ export class LinearizabilitySearch {
         }
         tries++;
         const next = this.#outcomeOf(call, state);
-        reached.add(next.state, withMark(marks, at, next.mark));
+        reached.add(next.state, withMark(marks, at, next.mark), used);
+      }
+      for (const [operation, bits] of this.#neverAnswered) {
+        const unused = bits & ~used;
+        if (unused === 0n) continue;
+        if (tries >= triesMax) {
+          this.finding = 'unknown';
+          return tries;
+        }
+        tries++;
+        const next = this.model.apply(state, operation).state;
+        // Equal calls are interchangeable, so we try only the first, which is the lowest bit.
+        if (next !== state) reached.add(next, marks, used | (unused & -unused));
       }
     }
     this.#close(place, left.list);
@@ -148,15 +174,23 @@ export class LinearizabilitySearch {
 
 const withMark = (marks: string, at: number, mark: string): string => marks.slice(0, at) + mark + marks.slice(at + 1);
 
-/** A list of search states without duplicates. */
+/** A list of search states. It leaves out one that repeats an earlier one, or has only used more calls than that. */
 class SearchStates {
   readonly list: SearchState[] = [];
+  /** The search states that have used no call. Most searches have no others. */
   readonly #marksByState = new Map<string, Set<string>>();
+  /** The others, by marks and state. All marks of one list have the same length. */
+  readonly #usedSets = new Map<string, bigint[]>();
 
-  add(state: string, marks: string): void {
+  add(state: string, marks: string, used: bigint): void {
     const known = getOrAdd(this.#marksByState, state, () => new Set());
     if (known.has(marks)) return;
-    known.add(marks);
-    this.list.push({ state, marks });
+    if (used === 0n) known.add(marks);
+    else {
+      const others = getOrAdd(this.#usedSets, marks + state, () => []);
+      if (others.some((other) => (other & used) === other)) return;
+      others.push(used);
+    }
+    this.list.push({ state, marks, used });
   }
 }
