@@ -15,7 +15,7 @@ import {
   shortestCounterexample,
   counterexampleSummary,
 } from '../../../src/guests/check/register-checker.js';
-import { testSeed } from '../../seeds.js';
+import { isFuzzing, testSeed } from '../../seeds.js';
 import { runOf } from './exchanges.js';
 
 const label = (node: NodeId): string => `c${node}`;
@@ -24,12 +24,12 @@ const label = (node: NodeId): string => `c${node}`;
  * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
  * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
  * is one that fails. "1m4>5" fails because the key is missing, "1e4" is a write that gets error 13, and "1n-" reads
- * null. "1f4" is a write that is refused. An operation without an end position was never answered.
+ * null. "1f4" is a write that is refused, and "1g4>5" a refused compare-and-set. An operation without an end position was never answered.
  */
 function operationsOf(text: string): readonly HostedOperation[] {
   return text.split(' ').map((word) => {
     const [, client, verb, value = '', , to, from, until] =
-      /^(\d)([wrcxmenf])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
+      /^(\d)([wrcxmenfg])(-|\d+)(>(\d+))?@(\d+)-(\d*)$/.exec(word) ?? [];
     const place = Number(from);
     const requests: { readonly [verb: string]: MessageBody } = {
       w: { type: 'write', value: Number(value) },
@@ -44,13 +44,14 @@ function operationsOf(text: string): readonly HostedOperation[] {
       m: { type: 'error', code: 20 },
       e: { type: 'error', code: 13 },
       f: { type: 'error', code: 11 },
+      g: { type: 'error', code: 11 },
       n: { type: 'read_ok', value: null },
     };
     const origin = { node: Number(client) as NodeId, incarnation: 1, sequence: place, atMs: place };
     return {
       client: Number(client) as NodeId,
       node: 0 as NodeId,
-      request: requests[{ x: 'c', m: 'c', e: 'w', f: 'w', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
+      request: requests[{ x: 'c', m: 'c', e: 'w', f: 'w', g: 'c', n: 'r' }[verb ?? ''] ?? verb ?? ''] ?? {},
       isFinal: false,
       callOrigin: origin,
       callIndex: place,
@@ -236,39 +237,105 @@ describe('a checker that forgets the past after each answer', () => {
       ['leaves it out of other evidence', '2x3>4@9-10', [5, 9]],
       ['is not hindered by a refused write of the old value', '1f1@9-10 2r2@11-12', [1, 3, 5, 11]],
       ['accepts a second write of the old value', '1w1@9-10 2r1@11-12', []],
-      ['does not blame the program if it may have succeeded after that write', '1w1@9-10 2r2@11-12', 'unknown'],
+      ['lets it succeed after that write', '1w1@9-10 2r2@11-12', []],
+      ['lets it succeed only once', '1w1@9-10 2r2@11-12 1w1@13-14 2r2@15-16', [3, 11, 13, 15]],
+      ['finds a value that nobody wrote after that write', '1w1@9-10 2r9@11-12', [11, 11]],
+      [
+        'lets it succeed after a write that is forgotten, too',
+        '1w2@9- 1w1@11-12 2r2@13-14 1w4@15-16 2r4@17-18 2r2@19-20',
+        [],
+      ],
     ])('%s', (_name, later, calls) => {
       expect(citedCalls(`${past} ${later}`)).toEqual(calls);
     });
+
+    test('remembers that only its success explains a failed compare-and-set', () => {
+      expect(citedCalls('1w1@1-2 2c1>2@3- 1x1>9@5-6 1w3@7-8 2r3@9-10 1w1@11-12 2r2@13-14')).toEqual([1, 3, 5, 7, 13]);
+    });
   });
 
-  test('agrees with trying all orders, and its evidence has no order either', { tags: 'slow' }, () => {
-    const random = seededRandom(testSeed(10));
-    const counts = { fits: 0, not: 0 };
-    for (let round = 0; round < 5_000; round++) {
-      const text = drawUnanswered((most) => random.between(0, most));
-      const history = historyOf(text);
-      const calls = citedCalls(text);
-      if (calls === 'unknown') {
-        const written = history.flatMap(({ writtenValue }) => writtenValue ?? []);
-        expect(new Set(written).size, text).toBeLessThan(written.length);
-        continue;
+  test.each([
+    ['short histories', drawUnanswered],
+    ['histories that write an old value again', (draw: Draw) => drawStore(draw, 'old values')],
+    ['histories of three values', (draw: Draw) => drawStore(draw, 'three values')],
+  ])(
+    'agrees with trying all orders on %s, and its evidence has no order either',
+    { tags: 'slow' },
+    (_name, drawText) => {
+      const random = seededRandom(testSeed(10));
+      const counts = { fits: 0, not: 0 };
+      for (let round = 0; round < 3_000; round++) {
+        const text = drawText((most) => random.between(0, most));
+        const history = historyOf(text);
+        const calls = citedCalls(text);
+        const isFitting = hasOrder(history, '');
+        expect(calls.length === 0, text).toBe(isFitting);
+        const cited = history.filter(({ from }) => calls.includes(from));
+        expect(hasOrder(cited, ''), text).toBe(isFitting);
+        counts[isFitting ? 'fits' : 'not']++;
       }
-      const isFitting = hasOrder(history, '');
-      expect(calls.length === 0, text).toBe(isFitting);
-      const cited = history.filter(({ from }) => calls.includes(from));
-      expect(hasOrder(cited, ''), text).toBe(isFitting);
-      counts[isFitting ? 'fits' : 'not']++;
-    }
-    expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(500);
+      if (!isFuzzing) expect(Math.min(counts.fits, counts.not)).toBeGreaterThan(300);
+    },
+  );
+});
+
+/** Puts operations one after the other. One that ends with "?" gets no answer. */
+const inTurn = (words: readonly string[]): string =>
+  words.map((word, at) => `1${word.replace('?', '')}@${2 * at}-${word.endsWith('?') ? '' : 2 * at + 1}`).join(' ');
+
+const times = (length: number, words: (at: number) => string | readonly string[]): readonly string[] =>
+  Array.from({ length }, (_, at) => words(at)).flat();
+
+describe('with many unanswered writes', () => {
+  const judged = (words: readonly string[]) => judgeRegister(historyOf(inTurn(words)));
+
+  test.each([
+    ['five values', times(100, (at) => `w${at % 5}?`)],
+    ['thirty values', times(30, (at) => `w${at}?`)],
+  ])('of %s, the search reaches a verdict', (_name, lost) => {
+    const words = ['w0', ...lost, 'w3', 'x1>2', 'r3', 'r1', 'r2', 'r4'];
+    expect(judged(words)).toBe('fits');
+    expect(judged([...words, 'r99'])).toEqual({ until: 2 * words.length + 1 });
+  });
+
+  test('of one value, each explains one read', () => {
+    const words = (readCount: number) => [...times(40, () => 'w1?'), ...times(readCount, () => ['w2', 'r1'])];
+    expect(judged(words(40))).toBe('fits');
+    expect(judged(words(41))).toBeTypeOf('object');
+  });
+
+  test('the search gives up if any half of them may have taken effect', () => {
+    expect(judged([...times(40, (at) => `w${at + 1}?`), ...times(20, () => ['w0', 'x0>9'])])).toBe('unknown');
   });
 });
 
-/**
- * Feeds a history to a checker, in which an unanswered operation times out at once. Returns the positions of the calls
- * that the violation cites, or none if the history is linearizable.
- */
-function citedCalls(text: string): readonly number[] | 'unknown' {
+test('a chain of 10,000 compare-and-sets that are still pending is linearizable', { tags: 'slow' }, () => {
+  const chain = ['w0', ...times(10_000, (at) => `c${at}>${at + 1}?`), 'r10000'];
+  const violations = new Violations(runOf('lin-kv').preset.configuration);
+  const checker = new RegisterChecker(violations);
+  // The first operations make the checker prune, while the chain stays.
+  for (const operation of operationsOf(inTurn(['w20000', 'w20001', 'r20001', ...chain]))) {
+    checker.recordCall(operation);
+    if (operation.completion !== null) checker.recordAnswer(operation);
+  }
+  checker.finish();
+  expect(violations).toMatchObject({ violationCount: 0, unknownCount: 0 });
+});
+
+test('the evidence is short if a value is written again after thousands of operations', { tags: 'slow' }, () => {
+  const words = ['w1', 'c1>2?', ...times(2_500, (at) => [`w${at + 10}`, `r${at + 10}`]), 'w1', 'r2', 'r10'];
+  expect(citedCalls(inTurn(words))).toHaveLength(3);
+});
+
+/** Returns the positions of the calls that the violation cites, or none if the history is linearizable. */
+function citedCalls(text: string): readonly number[] {
+  const violations = checked(text);
+  expect(violations.unknownReasons, text).toEqual([]);
+  return violations.violations.flatMap(({ evidence }) => evidence.map(({ sequence }) => sequence));
+}
+
+/** Feeds a history to a checker. An unanswered operation times out at once. */
+function checked(text: string): Violations {
   const violations = new Violations(runOf('lin-kv').preset.configuration);
   const checker = new RegisterChecker(violations);
   const events = operationsOf(text).flatMap((operation) => {
@@ -285,12 +352,53 @@ function citedCalls(text: string): readonly number[] | 'unknown' {
     else checker.recordAnswer(operation);
     checker.judge();
   }
-  if (violations.unknownCount > 0) return 'unknown';
-  return violations.violations.flatMap(({ evidence }) => evidence.map(({ sequence }) => sequence));
+  return violations;
+}
+
+type Draw = (most: number) => number;
+
+/**
+ * Draws 24 operations on a store that executes an unanswered request at once, later or never. Now and then it is wrong,
+ * and executes one twice, or although it has refused it. With 'old values', values are new at first, so that the
+ * checker prunes, and then they are often those that an unanswered compare-and-set expects.
+ */
+function drawStore(draw: Draw, values: 'old values' | 'three values'): string {
+  let held = 0;
+  let newest = 0;
+  const lost: { readonly expected: number | null; readonly written: number }[] = [];
+  const execute = ({ expected, written }: (typeof lost)[number]): boolean => {
+    if (expected !== null && expected !== held) return false;
+    held = written;
+    return true;
+  };
+  const words = Array.from({ length: 24 }, (_, at) => {
+    const span = `@${at * 100}-${at * 100 + (draw(5) === 0 ? 160 + 110 * draw(1) : 50)}`;
+    const late = lost[draw(2 * lost.length)];
+    if (late !== undefined && execute(late) && draw(3) > 0) lost.splice(lost.indexOf(late), 1);
+    const anyValue = 1 + draw(values === 'three values' ? 2 : newest);
+    const kind = draw(9);
+    if (kind < 4) return `1r${(draw(40) === 0 ? anyValue : held) || '-'}${span}`;
+    const oldValue = lost[draw(lost.length)]?.expected ?? anyValue;
+    const nextValue = at > 10 && draw(1) === 0 ? oldValue : ++newest;
+    const written = values === 'three values' ? 1 + draw(2) : nextValue;
+    // The value that an unanswered compare-and-set expects tells whether it has taken effect.
+    const expected = kind < 7 || held === 0 ? null : draw(2) === 0 ? oldValue : held;
+    const operands = expected === null ? written : `${expected}>${written}`;
+    const fate = draw(9);
+    if (fate === 0) {
+      if (draw(3) === 0) execute({ expected, written });
+      return `1${expected === null ? 'f' : 'g'}${operands}${span}`;
+    }
+    const verb = expected === null ? 'w' : 'c';
+    if (fate > (expected === null ? 1 : 5)) return `1${execute({ expected, written }) ? verb : 'x'}${operands}${span}`;
+    lost.push({ expected, written });
+    return `1${verb}${operands}@${at * 100}-`;
+  });
+  return words.join(' ');
 }
 
 /** Draws 12 operations. Half of the writes get no answer, and some repeat a value. Most answers are correct. */
-function drawUnanswered(draw: (most: number) => number): string {
+function drawUnanswered(draw: Draw): string {
   let values = 0;
   let held = 0;
   const words = Array.from({ length: 12 }, (_, at) => {
@@ -311,7 +419,7 @@ function drawUnanswered(draw: (most: number) => number): string {
 }
 
 /** Generates 14 random operations with little concurrency. Most of their answers are correct for a register. */
-function drawLong(draw: (most: number) => number): readonly Access[] {
+function drawLong(draw: Draw): readonly Access[] {
   let [values, held] = [0, 0];
   const words = Array.from({ length: 14 }, (_, at) => {
     const from = (at * 10 + draw(8)) * 20 + at;
@@ -339,7 +447,7 @@ test('judgeRegister() decides a history with 40 concurrent writes, half of which
 });
 
 /** Up to seven operations; each value is written once. */
-function drawDistinct(draw: (most: number) => number): readonly Access[] {
+function drawDistinct(draw: Draw): readonly Access[] {
   const words: string[] = [];
   let values = 0;
   for (let client = 1; client <= 3 + draw(4); client++) {
@@ -372,7 +480,10 @@ function drawHistory(next: () => number): readonly Access[] {
 }
 
 /** Brute force: tries every order that respects real time. */
-function hasOrder(left: readonly Access[], value: string): boolean {
+function hasOrder(left: readonly Access[], value: string, deadEnds = new Set<string>()): boolean {
+  const position = `${value} ${left.map(({ from }) => from)}`;
+  if (deadEnds.has(position)) return false;
+  deadEnds.add(position);
   const endOf = ({ operation }: Access): number => operation.completion?.index ?? Number.POSITIVE_INFINITY;
   if (left.every((access) => endOf(access) === Number.POSITIVE_INFINITY)) return true;
   const firstEnd = Math.min(...left.map(endOf));
@@ -382,6 +493,6 @@ function hasOrder(left: readonly Access[], value: string): boolean {
     const isSeen =
       failedCasExpected === null ? observedValue === null || observedValue === value : failedCasExpected !== value;
     const others = left.filter((each) => each !== access);
-    return isSeen && hasOrder(others, writtenValue ?? value);
+    return isSeen && hasOrder(others, writtenValue ?? value, deadEnds);
   });
 }
