@@ -141,6 +141,7 @@ export class LinearizabilitySearch {
         const next = this.#outcomeOf(call, state);
         reached.add(next.state, withMark(marks, at, next.mark), used);
       }
+      if (this.#neverAnswered.size === 0) continue;
       for (const [operation, bits] of this.#neverAnswered) {
         const unused = bits & ~used;
         if (unused === 0n) continue;
