@@ -3,6 +3,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { StepRecord } from '../../schema/trace.js';
 import type { HostedPropertyName } from './property-sentences.js';
+import type { Evidence } from '../../checker/verdict/verdict.js';
 import { evidence, shortenedText, type Violations } from '../../checker/verdict/violations.js';
 import { canonicalJson, errorCodeOf, type HostedOperation, parseBody } from './operation.js';
 
@@ -13,6 +14,7 @@ export function reportRefusedEffect(
   refused: HostedOperation,
   witness: Pick<HostedOperation, 'node' | 'callOrigin'> & Partial<Pick<HostedOperation, 'completion'>>,
   effect: string,
+  more: readonly Evidence[] = [],
 ): void {
   const request = shortenedText(canonicalJson(refused.request));
   const refusal = `${violations.label(refused.node)} refused ${request} with error ${errorCodeOf(refused)}`;
@@ -23,6 +25,7 @@ export function reportRefusedEffect(
     `${refusal}, but ${seen}. That error promises that the request has no effect; if it may have one, use error 13`,
     evidence(refused.completion?.origin ?? refused.callOrigin, refusal, { nodes: [refused.node] }),
     evidence(witness.completion?.origin ?? witness.callOrigin, seen, { nodes: [witness.node] }),
+    more,
   );
 }
 

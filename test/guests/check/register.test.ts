@@ -136,6 +136,13 @@ describe('other histories are reported with their shortest counterexample', () =
       3,
     ],
     [
+      'three compare-and-sets succeed from a value that was written twice',
+      '1w1@1-9 2w1@2-10 3c1>2@3-11 4c1>3@4-12 5c1>4@5-13',
+      'clients got results for key k that fit no order of their operations. ' +
+        'The conflict appeared when c5 found the value 1 at key k and changed it to 4',
+      5,
+    ],
+    [
       'a compare-and-set fails although the value matches',
       '1w1@1-2 2x1>3@3-4',
       "c2's compare-and-set reported that key k did not hold the value 1. That result is wrong: " +
@@ -224,9 +231,8 @@ describe('a checker that forgets the past after each answer', () => {
     expect(citedCalls('1w1@1- 2c1>2@3- 2r2@5-6 1w3@11-12 2r3@13-14 2x3>4@15-16')).toEqual([11, 15]);
   });
 
-  test('does not cite a write as unanswered that was read first, and refused later', () => {
-    // An operation that is wrong by itself is cited with its request and its answer.
-    expect(citedCalls('1w1@1-2 1r1@3-4 1f2@5-8 2r2@6-7')).toEqual([6, 6]);
+  test('cites a write as refused that was read first, and refused later', () => {
+    expect(citedCalls('1w1@1-2 1r1@3-4 1f2@5-8 2r2@6-7')).toEqual([5, 6]);
   });
 
   describe('after the old value of an unanswered compare-and-set is overwritten', () => {
@@ -235,7 +241,7 @@ describe('a checker that forgets the past after each answer', () => {
     test.each([
       ['proves that its new value cannot be read', '2r2@11-12', [1, 3, 5, 11]],
       ['leaves it out of other evidence', '2x3>4@9-10', [5, 9]],
-      ['is not hindered by a refused write of the old value', '1f1@9-10 2r2@11-12', [1, 3, 5, 11]],
+      ['blames a refused write of the old value', '1f1@9-10 2r2@11-12', [9, 11, 1, 3, 5]],
       ['accepts a second write of the old value', '1w1@9-10 2r1@11-12', []],
       ['lets it succeed after that write', '1w1@9-10 2r2@11-12', []],
       ['lets it succeed only once', '1w1@9-10 2r2@11-12 1w1@13-14 2r2@15-16', [3, 11, 13, 15]],
@@ -306,6 +312,40 @@ describe('with many unanswered writes', () => {
 
   test('the search gives up if any half of them may have taken effect', () => {
     expect(judged([...times(40, (at) => `w${at + 1}?`), ...times(20, () => ['w0', 'x0>9'])])).toBe('unknown');
+  });
+});
+
+describe('a refused request that took effect', () => {
+  const textOf = (words: string) => checked(inTurn(words.split(' '))).violations[0]?.text;
+
+  test('is called that, with the advice to use error 13', () => {
+    expect(textOf('w1 f2 r2')).toBe(
+      'n1 refused {"type":"write","value":2} with error 11, but n1 returned the value 2 of key null. ' +
+        'That error promises that the request has no effect; if it may have one, use error 13',
+    );
+  });
+
+  test.each([
+    ['a write', 'w1 f2 r2', [2, 4]],
+    ['a compare-and-set', 'w1 g1>2 r2', [2, 4]],
+    ['a compare-and-set that found another value', 'w1 x5>2 r2', [2, 4]],
+    ['a write, and not a compare-and-set that failed later', 'w1 f2 x5>2 r2', [2, 6]],
+    ['a write that a compare-and-set saw', 'w1 f2 c2>3', [2, 4]],
+    ['a write that an unanswered compare-and-set saw', 'w1 f2 c2>3? r3', [2, 6, 4]],
+    ['a write from before the pruned past', 'f2 w1 r1 w3 r3 r2', [0, 10]],
+    ['a write of a value that was there before', 'w1 w2 f1 r1', [4, 6, 0, 2]],
+  ])('is cited first: %s', (_name, words, calls) => {
+    expect(textOf(words)).toContain('use error 13');
+    expect(citedCalls(inTurn(words.split(' ')))).toEqual(calls);
+  });
+
+  test.each([
+    ['a stale read after a successful retry', 'f1 w1 w2 r1'],
+    ['a stale read after a compare-and-set that rightly failed', 'w1 w2 x5>1 r1'],
+    ['a stale read that the refused compare-and-set cannot explain', 'w1 w2 g5>1 r1'],
+    ['another value', 'w1 f2 r3'],
+  ])('is not blamed for %s', (_name, words) => {
+    expect(textOf(words)).not.toContain('refused');
   });
 });
 
