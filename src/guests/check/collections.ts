@@ -7,7 +7,7 @@ import { exactIntegerOf } from '../../schema/exact-json.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { type Violations, evidence, shortenedText } from '../../checker/verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
-import { RequestedValues } from './refusals.js';
+import { reportRefusedEffect, RequestedValues } from './refusals.js';
 
 type FinalReadProblem = {
   readonly read: HostedOperation;
@@ -90,9 +90,15 @@ abstract class FinalReadChecker implements WorkloadChecker {
     );
   }
 
+  /** If a refused request would explain the value of a read, reports that and returns true. */
+  protected blameRefusal(_read: HostedOperation): boolean {
+    return false;
+  }
+
   protected reportInventedValue(read: HostedOperation, what: string): void {
     if (read.completion === null || this.#inventors.has(read.node)) return;
     this.#inventors.add(read.node);
+    if (this.blameRefusal(read)) return;
     const text = `${this.violations.label(read.node)} ${what}`;
     const asked = evidence(
       read.callOrigin,
@@ -186,6 +192,7 @@ export class CounterChecker extends FinalReadChecker {
 
   /** The delta of each addition that was not refused. */
   readonly #additions = new Map<HostedOperation, number>();
+  readonly #refusedAdditions = new Map<HostedOperation, number>();
   /**
    * `#lowest` is the sum of all negative deltas that clients requested, and `#highest` is the sum of all positive ones.
    * Only refused requests do not count. The counter must always lie between these two bounds.
@@ -207,6 +214,7 @@ export class CounterChecker extends FinalReadChecker {
     if (delta !== undefined) {
       if (outcome !== 'failed') return;
       this.#additions.delete(operation);
+      this.#refusedAdditions.set(operation, delta);
       if (delta < 0) this.#lowest -= delta;
       else this.#highest -= delta;
       return;
@@ -235,31 +243,57 @@ export class CounterChecker extends FinalReadChecker {
         } else open.push(delta);
       }
       const value = counterValueOf(read);
-      const isPossible = value === null || isSumOfSome(open, value - acknowledged);
-      if (isPossible === null)
+      if (value === null) return [];
+      const needed = deltasNeeded(open, value - acknowledged);
+      if (needed === 'unknown')
         this.violations.addSkippedCheck(
           'too many add requests have an unknown outcome, so the counter was not checked',
         );
-      if (isPossible !== false) return [];
+      if (needed !== 'impossible') return [];
       const excuse =
         open.length === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
       const sum = `the successful add requests sum to ${acknowledged}`;
+      const refused = this.#refusalBehind(open, value - acknowledged);
+      if (refused !== undefined) {
+        const effect = `ended with the counter value ${value}, although ${sum}. Refused ones would explain the difference`;
+        reportRefusedEffect(this.violations, 'right-sum', refused, read, effect);
+        return [];
+      }
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${excuse}`;
       return [{ read, text, acknowledgedOperation: last }];
     });
   }
+
+  protected override blameRefusal(read: HostedOperation): boolean {
+    const value = counterValueOf(read);
+    const refused = value === null ? undefined : this.#refusalBehind([...this.#additions.values()], value);
+    if (refused === undefined) return false;
+    const effect = `returned the counter value ${value}, which only refused add requests would explain`;
+    reportRefusedEffect(this.violations, 'nothing-invented', refused, read, effect);
+    return true;
+  }
+
+  /** No choice of `deltas` gives `sum`. If one with refused additions does, returns one of those. */
+  #refusalBehind(deltas: readonly number[], sum: number): HostedOperation | undefined {
+    if (this.#refusedAdditions.size === 0) return undefined;
+    const needed = deltasNeeded([...deltas, ...this.#refusedAdditions.values()], sum);
+    return typeof needed === 'number' ? [...this.#refusedAdditions.keys()][needed - deltas.length - 1] : undefined;
+  }
 }
 
-/** Whether some of the deltas add up to `sum`. Null if there are too many sums to list. */
-function isSumOfSome(deltas: readonly number[], sum: number): boolean | null {
+/**
+ * Returns how many of the first deltas are needed, so that some of them add up to `sum`. The result is unknown if there
+ * are too many sums to list.
+ */
+function deltasNeeded(deltas: readonly number[], sum: number): number | 'impossible' | 'unknown' {
   const sums = new Set([0]);
-  for (const delta of deltas) {
-    if (sums.has(sum)) return true;
-    if (sums.size > possibleSumsMax) return null;
+  for (const [count, delta] of deltas.entries()) {
+    if (sums.has(sum)) return count;
+    if (sums.size > possibleSumsMax) return 'unknown';
     for (const each of [...sums]) sums.add(each + delta);
   }
-  return sums.has(sum);
+  return sums.has(sum) ? deltas.length : 'impossible';
 }
 
 /** Whether `one` was answered before `other` began. Only then must `other` show its effect. */

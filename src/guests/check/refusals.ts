@@ -7,6 +7,8 @@ import type { Evidence } from '../../checker/verdict/verdict.js';
 import { evidence, shortenedText, type Violations } from '../../checker/verdict/violations.js';
 import { canonicalJson, errorCodeOf, type HostedOperation, parseBody } from './operation.js';
 
+export const refusalAdvice = 'promises that the request has no effect; if it may have one, use error 13';
+
 /** Reports that `witness` saw the effect of the request `refused`. `effect` completes "but n1 ...". */
 export function reportRefusedEffect(
   violations: Violations,
@@ -22,7 +24,7 @@ export function reportRefusedEffect(
   // In an incomplete trace, a request that we never saw could explain the effect.
   violations.addNeverReportedEvent(
     property,
-    `${refusal}, but ${seen}. That error promises that the request has no effect; if it may have one, use error 13`,
+    `${refusal}, but ${seen}. That error ${refusalAdvice}`,
     evidence(refused.completion?.origin ?? refused.callOrigin, refusal, { nodes: [refused.node] }),
     evidence(witness.completion?.origin ?? witness.callOrigin, seen, { nodes: [witness.node] }),
     more,

@@ -108,6 +108,10 @@ describe.each(hostedWorkloads)('%s', (workload) => {
   });
 });
 
+test.each(hostedWorkloads)('%s: a node that refuses but acts is told to use error 13', (workload) => {
+  expect(verdictOf(workload, 'refuses but acts').violations[0]?.text).toContain('use error 13');
+});
+
 repeatDescribe(['txn-list-append', 'txn-rw-register'] as const)('%s', (workload) => {
   describe.each(consistencyModels)('%s', (model) => {
     test.each([

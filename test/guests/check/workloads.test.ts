@@ -18,6 +18,33 @@ const final = (rest: object): readonly Exchange[] => [
   [{ type: 'read', final: true }, ok('read', rest)],
 ];
 
+describe('a refused addition', () => {
+  const add = (delta: number, answer: object): Exchange => [{ type: 'add', delta }, answer];
+  const refusal = { type: 'error', code: 11 };
+  const additions = [add(1, ok('add')), add(-8, ok('add')), add(9, ok('add')), add(5, refusal), add(20, refusal)];
+  const advice = 'That error promises that the request has no effect; if it may have one, use error 13';
+
+  test('is named if a read during the run needs it', () => {
+    expect(verdictOf('pn-counter', [...additions, [{ type: 'read' }, ok('read', { value: 21 })]]).said).toEqual([
+      'nothing-invented: n1 refused {"delta":20,"type":"add"} with error 11, but n2 returned the counter value 21, ' +
+        `which only refused add requests would explain. ${advice}`,
+    ]);
+  });
+
+  test('is named if it explains a final read', () => {
+    expect(verdictOf('pn-counter', [...additions, ...final({ value: 7 })]).said[0]).toBe(
+      'right-sum: n2 refused {"delta":5,"type":"add"} with error 11, but n2 ended with the counter value 7, although ' +
+        `the successful add requests sum to 2. Refused ones would explain the difference. ${advice}`,
+    );
+  });
+
+  test.each([4, 100])('is not blamed for the value %i, which it does not explain', (value) => {
+    const { state, said } = verdictOf('pn-counter', [...additions, ...final({ value })]);
+    expect(state).toBe('violated');
+    expect(said.join()).not.toContain('refused');
+  });
+});
+
 describe('correct answers', () => {
   test.each<[HostedWorkloadName, string, readonly Exchange[]]>([
     [
