@@ -38,6 +38,28 @@ test.each([
   expect(verdictOf(records.toSpliced(-1, 0, late as unknown as TraceRecord))).toMatchObject(verdict);
 });
 
+test.each([
+  [1, unknown('too many operations used key 0')],
+  [2, { state: 'violated' }],
+])('lin-kv gives up on one key, and then a read of another key that holds 1 returns %i', (value, verdict) => {
+  const write = (key: number, value: number): Exchange => [{ type: 'write', key, value }, { type: 'write_ok' }];
+  const failedCas: Exchange = [
+    { type: 'cas', key: 0, from: 0, to: 99 },
+    { type: 'error', code: 22 },
+  ];
+  // Any half of the unanswered writes may have made the compare-and-sets fail.
+  const exchanges: readonly Exchange[] = [
+    ...times(40, (at) => [{ type: 'write', key: 0, value: at + 1 }, null]),
+    ...times(40, (at) => (at % 2 === 0 ? write(0, 0) : failedCas)),
+    write(1, 1),
+    [
+      { type: 'read', key: 1 },
+      { type: 'read_ok', value },
+    ],
+  ];
+  expect(verdictOf(traceOf('lin-kv', exchanges))).toMatchObject(verdict);
+});
+
 test('over a million pairs of an empty read and an append that nobody read', { tags: 'slow' }, () => {
   const exchanges = times(2_200, (at) => {
     const txn = [at < 1_100 ? ['r', 1, null] : ['append', 1, at]];

@@ -309,10 +309,6 @@ describe('with many unanswered writes', () => {
     expect(judged(words(40))).toBe('fits');
     expect(judged(words(41))).toBeTypeOf('object');
   });
-
-  test('the search gives up if any half of them may have taken effect', () => {
-    expect(judged([...times(40, (at) => `w${at + 1}?`), ...times(20, () => ['w0', 'x0>9'])])).toBe('unknown');
-  });
 });
 
 describe('a refused request that took effect', () => {
