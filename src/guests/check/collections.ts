@@ -5,14 +5,18 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { exactIntegerOf } from '../../schema/exact-json.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
+import type { Evidence } from '../../checker/verdict/verdict.js';
 import { type Violations, evidence, shortenedText } from '../../checker/verdict/violations.js';
+import type { HostedPropertyName } from './property-sentences.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
-import { reportRefusedEffect, RequestedValues } from './refusals.js';
+import { mayBeUndelivered, refusalAdvice, refusalEvidence, RequestedValues } from './refusals.js';
 
 type FinalReadProblem = {
   readonly read: HostedOperation;
   readonly text: string;
   readonly acknowledgedOperation: HostedOperation | null;
+  /** A refused request that would explain the read. */
+  readonly refused?: HostedOperation | undefined;
 };
 
 abstract class FinalReadChecker implements WorkloadChecker {
@@ -51,7 +55,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
 
   finish(): void {
     const label = (node: NodeId): string => this.violations.label(node);
-    for (const { read, acknowledgedOperation: other, text } of this.findReadProblems()) {
+    for (const { read, acknowledgedOperation: other, text, refused } of this.findReadProblems()) {
       const last = evidence(
         read.completion?.origin ?? read.callOrigin,
         `at the end of the run, a client's read of ${label(read.node)} did not return the expected data`,
@@ -68,7 +72,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
               { nodes: [other.node] },
             );
       // An incomplete trace may lack a later read, in which the node had caught up.
-      this.violations.addNeverReportedEvent(this.property, text, before, last);
+      this.#report(this.property, text, before, last, refused);
     }
   }
 
@@ -90,22 +94,37 @@ abstract class FinalReadChecker implements WorkloadChecker {
     );
   }
 
-  /** If a refused request would explain the value of a read, reports that and returns true. */
-  protected blameRefusal(_read: HostedOperation): boolean {
-    return false;
+  /** Returns a refused request that would explain the invented value. */
+  protected refusalBehindInvented(_read: HostedOperation): HostedOperation | undefined {
+    return undefined;
   }
 
   protected reportInventedValue(read: HostedOperation, what: string): void {
     if (read.completion === null || this.#inventors.has(read.node)) return;
     this.#inventors.add(read.node);
-    if (this.blameRefusal(read)) return;
     const text = `${this.violations.label(read.node)} ${what}`;
     const asked = evidence(
       read.callOrigin,
       `${this.violations.label(read.client)} asked ${this.violations.label(read.node)}`,
       { nodes: [read.node] },
     );
-    this.violations.addNeverReportedEvent('nothing-invented', text, asked, evidence(read.completion.origin, text));
+    const answered = evidence(read.completion.origin, text);
+    this.#report('nothing-invented', text, asked, answered, this.refusalBehindInvented(read));
+  }
+
+  /** A sum does not show which requests it contains, so `refused` is offered only as a possible cause. */
+  #report(
+    property: HostedPropertyName,
+    text: string,
+    first: Evidence,
+    second: Evidence,
+    refused?: HostedOperation,
+  ): void {
+    const more = refused === undefined ? [] : [refusalEvidence(this.violations, refused)];
+    const hint = more.map(
+      (each) => `. The value fits if refused requests took effect: ${each.text}. That error ${refusalAdvice}`,
+    );
+    this.violations.addNeverReportedEvent(property, text + hint.join(''), first, second, more);
   }
 }
 
@@ -214,7 +233,7 @@ export class CounterChecker extends FinalReadChecker {
     if (delta !== undefined) {
       if (outcome !== 'failed') return;
       this.#additions.delete(operation);
-      this.#refusedAdditions.set(operation, delta);
+      if (!mayBeUndelivered(operation)) this.#refusedAdditions.set(operation, delta);
       if (delta < 0) this.#lowest -= delta;
       else this.#highest -= delta;
       return;
@@ -254,24 +273,14 @@ export class CounterChecker extends FinalReadChecker {
         open.length === 0 ? '' : '. The "add" requests with an unknown outcome cannot explain the difference';
       const who = this.violations.label(read.node);
       const sum = `the successful add requests sum to ${acknowledged}`;
-      const refused = this.#refusalBehind(open, value - acknowledged);
-      if (refused !== undefined) {
-        const effect = `ended with the counter value ${value}, although ${sum}. Refused ones would explain the difference`;
-        reportRefusedEffect(this.violations, 'right-sum', refused, read, effect);
-        return [];
-      }
       const text = `at the end of the run, the counter at ${who} is ${value}, but ${sum}${excuse}`;
-      return [{ read, text, acknowledgedOperation: last }];
+      return [{ read, text, acknowledgedOperation: last, refused: this.#refusalBehind(open, value - acknowledged) }];
     });
   }
 
-  protected override blameRefusal(read: HostedOperation): boolean {
+  protected override refusalBehindInvented(read: HostedOperation): HostedOperation | undefined {
     const value = counterValueOf(read);
-    const refused = value === null ? undefined : this.#refusalBehind([...this.#additions.values()], value);
-    if (refused === undefined) return false;
-    const effect = `returned the counter value ${value}, which only refused add requests would explain`;
-    reportRefusedEffect(this.violations, 'nothing-invented', refused, read, effect);
-    return true;
+    return value === null ? undefined : this.#refusalBehind([...this.#additions.values()], value);
   }
 
   /** No choice of `deltas` gives `sum`. If one with refused additions does, returns one of those. */

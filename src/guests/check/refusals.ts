@@ -18,18 +18,26 @@ export function reportRefusedEffect(
   effect: string,
   more: readonly Evidence[] = [],
 ): void {
-  const request = shortenedText(canonicalJson(refused.request));
-  const refusal = `${violations.label(refused.node)} refused ${request} with error ${errorCodeOf(refused)}`;
+  const refusal = refusalEvidence(violations, refused);
   const seen = `${violations.label(witness.node)} ${effect}`;
   // In an incomplete trace, a request that we never saw could explain the effect.
   violations.addNeverReportedEvent(
     property,
-    `${refusal}, but ${seen}. That error ${refusalAdvice}`,
-    evidence(refused.completion?.origin ?? refused.callOrigin, refusal, { nodes: [refused.node] }),
+    `${refusal.text}, but ${seen}. That error ${refusalAdvice}`,
+    refusal,
     evidence(witness.completion?.origin ?? witness.callOrigin, seen, { nodes: [witness.node] }),
     more,
   );
 }
+
+export function refusalEvidence(violations: Violations, refused: HostedOperation): Evidence {
+  const request = shortenedText(canonicalJson(refused.request));
+  const text = `${violations.label(refused.node)} refused ${request} with error ${errorCodeOf(refused)}`;
+  return evidence(refused.completion?.origin ?? refused.callOrigin, text, { nodes: [refused.node] });
+}
+
+/** A client records error 1 by itself if the program is not running. Such a request is no suspect. */
+export const mayBeUndelivered = (refused: HostedOperation): boolean => errorCodeOf(refused) === 1;
 
 type Submission = {
   /** Number of requests with this value that were not refused. */

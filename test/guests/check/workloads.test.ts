@@ -26,16 +26,20 @@ describe('a refused addition', () => {
 
   test('is named if a read during the run needs it', () => {
     expect(verdictOf('pn-counter', [...additions, [{ type: 'read' }, ok('read', { value: 21 })]]).said).toEqual([
-      'nothing-invented: n1 refused {"delta":20,"type":"add"} with error 11, but n2 returned the counter value 21, ' +
-        `which only refused add requests would explain. ${advice}`,
+      "nothing-invented: n2 returned the counter value 21, but no combination of the clients' add requests gives that " +
+        `value. The value fits if refused requests took effect: n1 refused {"delta":20,"type":"add"} with error 11. ${advice}`,
     ]);
   });
 
   test('is named if it explains a final read', () => {
-    expect(verdictOf('pn-counter', [...additions, ...final({ value: 7 })]).said[0]).toBe(
-      'right-sum: n2 refused {"delta":5,"type":"add"} with error 11, but n2 ended with the counter value 7, although ' +
-        `the successful add requests sum to 2. Refused ones would explain the difference. ${advice}`,
+    expect(verdictOf('pn-counter', [...additions, ...final({ value: 7 })]).said[0]).toMatch(
+      /^right-sum: .*n2 refused {"delta":5,/,
     );
+  });
+
+  test('is not blamed if the program was not running', () => {
+    const { said } = verdictOf('g-counter', [add(5, { type: 'error', code: 1 }), ...final({ value: 5 })]);
+    expect(said[0]).not.toContain('refused');
   });
 
   test.each([4, 100])('is not blamed for the value %i, which it does not explain', (value) => {
