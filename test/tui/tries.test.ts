@@ -150,8 +150,8 @@ describe('the row follows its user', () => {
   test.each([
     [
       'run3',
-      'key down X; p tea; wait; key down X; p milk; wait; key r; wait; key l 1 0 0 enter; p coffee; wait; key o H; wait; ' +
-        'key o f m i l k enter esc 0',
+      'key down X; p tea; wait; key down X; p milk; wait; key r; wait; key l 1 0 0 enter; p coffee; ' +
+        'wait; key o H; wait; key o f m i l k enter esc 0',
       'Try 4/6 Pause (Z)',
     ],
     ['replicas', 'key X; wait; p put B 1; wait', 'Try 1/8 When it is answered'],

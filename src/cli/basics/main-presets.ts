@@ -1,8 +1,9 @@
-/** The five presets with which the home screen and the help begin, and the things to try in these and others. */
+/** The five presets with which the home screen begins, and the things to try in these and others. */
 import { isScripted, type Preset } from '../../schema/preset.js';
 import type { TryPlan } from '../../tui/state/tries.js';
 import { quotedUnlessNumber } from '../../views/words/words.js';
 import * as decrees from './decree-tries.js';
+import { presetSummaries } from './preset-summaries.js';
 import * as slots from './slot-tries.js';
 import {
   acceptsOf,
@@ -72,7 +73,7 @@ const mayOrphanVote = mayHandleAccepts(mayRestartVoters(isStoreOfThree));
 export const mainPresets: readonly (TriedPreset & { readonly summary: string })[] = [
   {
     name: 'run',
-    summary: 'the smallest cluster',
+    summary: presetSummaries.run,
     thingsToTry: [
       'Propose a value (p), and watch both phases.',
       'Select a1, kill it (X), and propose (p): nothing is decided.',
@@ -117,7 +118,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
   },
   {
     name: 'run2',
-    summary: 'three proposers compete',
+    summary: presetSummaries.run2,
     thingsToTry: [
       'Once decided, open a decree (d): rival ballots, but one value.',
       'Pause (Z), propose tea (p), step (Right) until phase 2 begins.',
@@ -194,7 +195,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
   },
   {
     name: 'run3',
-    summary: 'four clients, one winner',
+    summary: presetSummaries.run3,
     thingsToTry: [
       'Select a1, kill it (X), and propose (p): two votes suffice.',
       'Select a2, kill it (X), and propose (p): nothing is decided.',
@@ -233,7 +234,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
   },
   {
     name: 'multicast',
-    summary: 'atomic broadcast',
+    summary: presetSummaries.multicast,
     thingsToTry: [
       'Propose (p): both learners put it in the same place.',
       'Select the LEADER, and kill it (X): the standby leads.',
@@ -267,7 +268,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
   },
   {
     name: 'replicas',
-    summary: 'a key-value store',
+    summary: presetSummaries.replicas,
     thingsToTry: [
       'Propose "put B 1" (p). When it is answered, propose "get B".',
       'Select the LEADER, and kill it (X): another one is elected.',
@@ -306,9 +307,9 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           needs: slots.stepToNewWrite,
           isDone: (now, start) => now.isPaused && slots.isNewWriteWaiting(now, start) && slots.isAtAccepts(now),
         },
-        { ...slots.handleAccepts(), text: deliveryLine, fits: mayOrphanVote, isDone: hasVotes },
+        { ...slots.handleSlotAccepts(), text: deliveryLine, fits: mayOrphanVote, isDone: hasVotes },
         {
-          ...slots.handleAccepts(stepToDeliver),
+          ...slots.handleSlotAccepts(stepToDeliver),
           text: (now) => lineOf(slots.stepsToOrphanVote(now)),
           fits: mayOrphanVote,
           isDone: (now) => slots.stepsToOrphanVote(now).length === 0,
@@ -321,7 +322,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           fits: mayOrphanVote,
           needs: stepToUse,
           setUp: (now, start) =>
-            slots.stepToAccepts(now, start) ?? stepToDeliver(now) ?? slots.stepsToOrphanVote(now)[0] ?? null,
+            slots.stepToSlotAccepts(now, start) ?? stepToDeliver(now) ?? slots.stepsToOrphanVote(now)[0] ?? null,
           lasts: () => true,
           isDone: ({ isPaused, logView }, { command }) =>
             !isPaused && (logView?.lastDecidedSlot ?? -1) >= (command?.slot ?? Infinity),

@@ -175,19 +175,19 @@ export function isAtAccepts(now: ClusterView): boolean {
 }
 
 /** Leads to a pause in which the accepts wait, and at most one follower has voted. */
-export const stepToAccepts = (now: ClusterView, start: TryStart): FirstStep =>
+export const stepToSlotAccepts = (now: ClusterView, start: TryStart): FirstStep =>
   now.isPaused && isAtAccepts(now)
     ? null
     : (stepToFreeLog(now, start, isWriteWaiting(now)) ?? pausedStep(now, !isWriteWaiting(now) && lastProposal));
 
 /** What the lines share that deal with the waiting accepts. `stepBefore` leads through those of them that came before. */
-export const handleAccepts = (
+export const handleSlotAccepts = (
   stepBefore: (now: ClusterView) => FirstStep = () => null,
 ): Pick<ThingToTry, 'needs' | 'setUp' | 'isMissed'> => ({
   // The followers will elect the next leader.
   needs: (now, start) =>
     restartOf(deadOf('replica', now, start).findLast((node) => node !== lastLeaderOf(now))) ?? stepToUse(now, start),
-  setUp: (now, start) => stepToAccepts(now, start) ?? stepBefore(now),
+  setUp: (now, start) => stepToSlotAccepts(now, start) ?? stepBefore(now),
   isMissed: (now) => !now.isPaused || acceptsOf(now).voters.length > 1 || now.typedCommand?.isDecided === true,
 });
 

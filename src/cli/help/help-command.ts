@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { maxOf } from '../../collections/long-lists.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { mainPresets } from '../basics/main-presets.js';
+import { presetSummaries } from '../basics/preset-summaries.js';
 import { exitWithUsageError } from '../basics/say.js';
 import { ownCommand } from '../../system/own-command.js';
 import { withOwnCommand } from './with-own-command.js';
@@ -44,7 +44,7 @@ export function addHelpCommand(program: Command, setExitCode: (code: number) => 
       const command = program.commands.find((each) => each.name() === name || each.aliases().includes(name ?? ''));
       if (name === undefined) program.outputHelp();
       else if (command !== undefined) command.outputHelp();
-      else if (name === 'all' || mainPresets.some((preset) => preset.name === name)) {
+      else if (name === 'all' || Object.hasOwn(presetSummaries, name)) {
         process.stdout.write(withOwnCommand(`${referencePage()}${referenceText}`));
         for (const each of name === 'all' ? visibleCommandsOf(program) : []) {
           process.stdout.write(`\n${'-'.repeat(80)}\n`);
@@ -77,10 +77,7 @@ ${rows('Usage:', [
   [`${ownCommand} tour`, 'learn Paxos in ten minutes, with small tasks'],
   [`${ownCommand} PRESET|FILE`, 'run a cluster'],
 ])}
-${rows(
-  'Presets:',
-  mainPresets.map(({ name, summary }) => [name, summary]),
-)}
+${rows('Presets:', Object.entries(presetSummaries))}
 ${rows('Options:', [
   ['--set KEY=VALUE', 'change a setting, as in --set loss=20%'],
   ['--sim', 'simulate the cluster: pause, step, go back'],

@@ -24,7 +24,8 @@ const label = (node: NodeId): string => `c${node}`;
  * Parses a history with one operation per word. "1w4@1-2" means that client 1 writes 4, with the call at position 1 and
  * the answer at position 2. "2r4" reads 4, "2r-" finds no value, "1c4>5" is a compare-and-set from 4 to 5, and "1x4>5"
  * is one that fails. "1m4>5" fails because the key is missing, "1e4" is a write that gets error 13, and "1n-" reads
- * null. "1f4" is a write that is refused, and "1g4>5" a refused compare-and-set. An operation without an end position was never answered.
+ * null. "1f4" is a write that is refused, and "1g4>5" a refused compare-and-set.
+ * An operation without an end position was never answered.
  */
 function operationsOf(text: string): readonly HostedOperation[] {
   return text.split(' ').map((word) => {

@@ -26,8 +26,9 @@ describe('a refused addition', () => {
 
   test('is named if a read during the run needs it', () => {
     expect(verdictOf('pn-counter', [...additions, [{ type: 'read' }, ok('read', { value: 21 })]]).said).toEqual([
-      "nothing-invented: n2 returned the counter value 21, but no combination of the clients' add requests gives that " +
-        `value. The value fits if refused requests took effect: n1 refused {"delta":20,"type":"add"} with error 11. ${advice}`,
+      "nothing-invented: n2 returned the counter value 21, but no combination of the clients' add requests " +
+        'gives that value. The value fits if refused requests took effect: ' +
+        `n1 refused {"delta":20,"type":"add"} with error 11. ${advice}`,
     ]);
   });
 
