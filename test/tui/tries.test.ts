@@ -7,16 +7,25 @@ import { isAlive } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
 import { deedsOf, obey, obeyAll, openRun, type User } from './try-user.js';
 
+/** Obeys until the line is ticked off. Its row may ask for one deed after the other. */
+async function finishLine(user: User): Promise<void> {
+  const index = indexOf(user);
+  for (let rows = 0; indexOf(user) === index; rows++) {
+    expect(rows, user.row()).toBeLessThan(3);
+    await obey(user);
+  }
+}
+
 /**
  * Plays moves that are separated by semicolons. A move is written as a row would ask for it. "p TEXT" proposes, "obey"
- * does what the row says, "wait" lets the cluster run, and "key NAME" presses a key.
+ * does what the line says, "wait" lets the cluster run, and "key NAME" presses a key.
  */
 async function play(user: User, moves: string): Promise<void> {
   for (const move of moves.split('; ').filter((each) => each !== '')) {
     const [word, ...rest] = move.split(' ');
     if (word === 'p') await user.type('p', rest.join(' '));
     else if (word === 'key') await user.press(...rest);
-    else if (word === 'obey') for (let times = Number(rest[0] ?? 1); times > 0; times--) await obey(user);
+    else if (word === 'obey') for (let times = Number(rest[0] ?? 1); times > 0; times--) await finishLine(user);
     else if (word === 'wait') await user.wait();
     else await (deedsOf(move)[0] ?? expect.fail(`no deed in "${move}"`)).run(user);
   }
@@ -52,7 +61,7 @@ describe.each(presetsWithTries)('$name', ({ name, thingsToTry, tryPlan: { things
       user.store.dispatch({ type: 'tick', nowMs: (index + 1) * 10_000 });
       expect(user.footer()[0]).toContain(`${user.row()}  `);
       expect(user.footer()[0]).toContain('J skip');
-      await obey(user);
+      await finishLine(user);
     }
     expect(user.row()).toBe('✓ Done. Go on by yourself: B has more faults.');
     expect(user.store.facts.verdict.state).toBe('holds');
@@ -69,7 +78,7 @@ describe.each(presetsWithTries)('$name', ({ name, thingsToTry, tryPlan: { things
     const user = await played(name, `obey ${index}`);
     for (const node of user.cluster.nodes.values())
       if (isAlive(node) && !node.roles.includes('client')) await user.pressAt(node.label, 'X');
-    expect(user.row()).toMatch(/ First restart \w+ \(r\)\.$|nothing is decided|its disk keeps/);
+    expect(user.row()).toMatch(/ First restart \w+ \(r\), after selecting it\.$|nothing is decided|its disk keeps/);
   });
 
   test.each([...things.keys()])('obeying leads on after a skip to number %i', async (index) => {
@@ -87,18 +96,23 @@ describe('the row follows its user', () => {
     ['replicas', 'p put name bob', 'Try 1/8 When it is answered, propose "get name" (p).'],
     ['replicas', 'p put "my key" 1', `Try 1/8 When it is answered, propose 'get "my key"' (p).`],
     ['replicas', 'p put name bob; wait; p get name; wait', 'Try 2/8 Select the LEADER'],
-    ['replicas', 'p put name bob; wait; p get other; wait', 'Try 1/8 Propose "put B 1"'],
-    ['replicas', 'obey 2; p put B 7; wait', 'Try 4/8 Restart r0 (r)'],
+    ['replicas', 'p put name bob; wait; p get other; wait', 'Try 1/8 Now propose "get name" (p).'],
+    ['replicas', 'p put name bob; wait; p delete name; wait', 'Try 1/8 Propose "put B 1"'],
+    ['replicas', 'obey 2; p put B 7; wait', 'Try 4/8 Select r0, and restart it (r)'],
     ['replicas', `obey 4; key Z; p put 町 東京; ${toPhase2}; obey 2`, 'finds "put 町 東京"; it survives.'],
-    ['run', 'obey; kill p0 (X); p 8; wait', 'Try 3/5 Restart p0 (r): the value that waits is decided.'],
+    ['run', 'obey; kill p0 (X); p 8; wait', 'Try 3/5 Select p0, restart it (r): the value that waits is decided.'],
     ['run3', 'kill a3 (X)', 'Try 1/6 With a3 dead, propose (p): two votes suffice.'],
     ['run3', 'kill a3 (X); p 7; wait', 'Try 2/6 Select a1, kill it (X), and propose (p): nothing is decided.'],
-    ['run3', 'kill a3 (X); p 7; wait; obey', 'Try 3/6 Restart a1 (r)'],
-    ['run3', 'obey 2; restart a1 (r); wait; obey', 'Try 5/6 Select the accept for a1, drop it'],
+    ['run3', 'kill a3 (X); p 7; wait; obey', 'Try 3/6 Select a1, restart it (r)'],
+    ['run3', 'obey 2; restart a1 (r); wait; obey', "Try 5/6 Select p0's accept for a1 (Up, Down), and drop it"],
     ['multicast', 'obey 2; kill l1 (X)', 'Try 3/4 With l1 dead, propose (p): only l2 learns.'],
-    ['multicast', 'obey 2; kill l1 (X); p tea; wait', 'Try 4/4 Restart l1 (r)'],
+    ['multicast', 'obey 2; kill l1 (X); p tea; wait', 'Try 4/4 Select l1, restart it (r)'],
     ['run2', 'obey 2; deliver the accept for a3', 'Try 4/7 Drop the accepts for a4 and a5 (Backspace, twice).'],
-    ['run2', 'obey 2; deliver the accept for a3; obey', 'Try 5/7 Kill the proposer p0 (X), and kill the acceptor a4'],
+    [
+      'run2',
+      'obey 2; deliver the accept for a3; obey',
+      'Try 5/7 Select and kill (X) the proposer p0, and then the acceptor a4',
+    ],
     [
       'run2',
       `obey; key Z; p milk; ${toPhase2}; obey 3`,
@@ -108,26 +122,32 @@ describe('the row follows its user', () => {
     [
       'slow-followers',
       'obey 2; type ":slow-disk r2 0"; p put k v; wait',
-      'Kill r2 (X), and propose "put B 3" (p): it waits for r1.',
+      'Select r2, kill it (X), propose "put B 3": it waits for r1.',
     ],
+    // A deed that is done is not asked for again.
+    ['run3', 'kill a1 (X); p 7', 'Try 1/6 Watch: two votes suffice.'],
+    ['run2', 'key d', 'Try 1/7 Watch: rival ballots'],
+    ['run', 'obey 2; kill p0 (X); restart a1 (r); restart p0 (r)', 'Try 3/5 Watch: the value that waits is decided.'],
+    ['multicast', 'obey; kill the LEADER (X)', 'Try 2/4 Watch: the standby leads.'],
     // An earlier kill counts while its effect lasts. An earlier proposal does not.
     ['multicast', 'kill the LEADER (X); p tea; wait', 'Try 3/4 Select l2'],
     ['replicas', 'kill the LEADER (X); wait; obey', 'Try 3/8 Propose "put B 2"'],
     ['replicas', 'kill the LEADER (X); wait; key r; obey', 'Try 2/8 Select the LEADER'],
     ['run', 'kill a1 (X); key J', 'Try 2/5 With a1 dead, propose (p)'],
     ['run', 'kill a1 (X); p 7; wait; key J; wait', 'Try 2/5 With a1 dead, propose (p)'],
-    ['run2', 'kill a4 (X); obey 4', 'Try 5/7 Kill the proposer p0 (X).'],
+    ['run2', 'kill a4 (X); obey 4', 'Try 5/7 Select and kill (X) the proposer p0.'],
     // The row names the one step that leads on.
-    ['multicast', 'obey; kill p1 (X)', 'Try 2/4 First restart p1 (r).'],
-    ['replicas', 'obey; kill r2 (X)', 'Try 2/8 First restart r2 (r).'],
-    ['run3', 'kill a2 (X); kill a3 (X)', 'Try 1/6 First restart a3 (r).'],
-    ['run3', 'obey; key H', 'Try 2/6 First kill a1 (X).'],
-    ['run3', 'obey 2; key H; wait; obey', 'Try 5/6 Drop the accepts for a1 and a2 (Backspace), and step (Right).'],
+    ['multicast', 'obey; kill p1 (X)', 'Try 2/4 First restart p1 (r)'],
+    ['replicas', 'obey; kill r2 (X)', 'Try 2/8 First restart r2 (r)'],
+    ['run3', 'kill a2 (X); kill a3 (X)', 'Try 1/6 First restart a3 (r)'],
+    ['run3', 'obey; key H', 'Try 2/6 First kill a1 (X)'],
+    ['run3', 'obey 2; key H; wait; obey', "Try 5/6 Select p0's accept for a1"],
     ['run3', 'key Z', 'Try 1/6 First go on (Z).'],
-    ['run3', 'resume a2 (z)', 'Try 1/6 First resume a2 (z).'],
+    ['run3', 'resume a2 (z)', 'Try 1/6 First resume a2 (z)'],
     ['run3', 'obey 3; key Z', 'Try 4/6 Propose (p), and step (Right) until'],
-    ['run2', 'obey 4; kill a5 (X)', 'Try 5/7 First restart a5 (r).'],
-    ['run2', 'obey 5; key H', 'Try 6/7 First kill the proposer p0 (X).'],
+    ['replicas', 'obey 4; key b', 'Try 5/8 First stop the load (b).'],
+    ['run2', 'obey 4; kill a5 (X)', 'Try 5/7 First restart a5 (r)'],
+    ['run2', 'obey 5; key H', 'Try 6/7 First kill p0 (X)'],
   ])('%s, after %s', async (name, moves, row) => {
     const user = await played(name, moves);
     expect(user.row()).toContain(row);
@@ -154,8 +174,8 @@ describe('the row follows its user', () => {
         'wait; key o H; wait; key o f m i l k enter esc 0',
       'Try 4/6 Pause (Z)',
     ],
-    ['replicas', 'key X; wait; p put B 1; wait', 'Try 1/8 When it is answered'],
-    ['replicas', 'key X; wait; p put B 1; wait; key r; wait', 'Try 1/8 When it is answered'],
+    ['replicas', 'key X; wait; p put B 1; wait', 'Try 1/8 Now propose "get B"'],
+    ['replicas', 'key X; wait; p put B 1; wait; key r; wait', 'Try 1/8 Now propose "get B"'],
   ])('after getting-started in %s, obeying reaches Done', async (name, moves, row) => {
     const user = await played(name, moves);
     expect(user.row()).toContain(row);
@@ -204,6 +224,13 @@ describe('the line', () => {
     expect(user.footer()[0]).toMatch(/^ Try 3\/\d /);
   });
 
+  test.each([
+    ['run2', 'obey 2; deliver the accept for a3', 'The accept for a3 is delivered.'],
+    ['run2', 'obey 4; kill p0 (X); kill a4 (X)', 'Every quorum now includes a5 and its vote.'],
+  ])('of %s ticks what the user has done, not what it had suggested', async (name, moves, text) => {
+    expect((await played(name, moves)).store.state.tries?.tickedText).toBe(text);
+  });
+
   test('stands still while the cluster works on its deed', async () => {
     const user = await played('run3', 'obey 2; key r');
     const row = user.row();
@@ -247,7 +274,7 @@ describe('the line', () => {
     ['replicas', 'obey 5; key right', 'Try 5/8 Pause (Z)'],
   ])('says in %s when the user has stepped too far, and offers the experiment again', async (name, moves, again) => {
     const user = await played(name, moves);
-    expect(user.footer()[0]).toMatch(/^ Missed That moment has passed\. To try again, go on \(Z\)\. +J skip/);
+    expect(user.footer()[0]).toMatch(/^ Missed the moment\. To try again, go on \(Z\)\. +J skip/);
     await user.press('Z');
     expect(user.row()).toMatch(/^Missed .* wait for the/);
     await user.wait();

@@ -115,20 +115,26 @@ const eachAccept =
 /** The phrases that a row may use, and what a reader does for each. */
 const phrases: readonly (readonly [RegExp, Deed])[] = [
   [/select the LEADER, (?:and )?kill it \(X\)|kill the LEADER \(X\)/gi, (user) => user.pressAt(user.leader(), 'X')],
-  [/select (\w\d+), kill it \(X\)/gi, (user, label = '') => user.pressAt(label, 'X')],
-  [/kill (?:the \w+ )?(\w\d+) \(X\)/gi, (user, label = '') => user.pressAt(label, 'X')],
-  [/restart (\w\d+) \(r\)/gi, (user, label = '') => user.pressAt(label, 'r')],
+  [/select (\w\d+), kill it \(X\)|kill (\w\d+) \(X\)/gi, (user, label = '') => user.pressAt(label, 'X')],
+  [/(?:select and kill \(X\)|and then) the \w+ (\w\d+)/gi, (user, label = '') => user.pressAt(label, 'X')],
+  [/select (\w\d+), (?:and )?restart it \(r\)|restart (\w\d+) \(r\)/gi, (user, label = '') => user.pressAt(label, 'r')],
   [/restart \(r\)/gi, (user) => user.press('r')],
   [/resume (\w\d+) \(z\)/gi, (user, label = '') => user.pressAt(label, 'z')],
-  [/(?:pause|go on|faults|decree) \(([ZHd])\)/gi, (user, key = '') => user.press(key)],
+  [/(?:pause|go on|faults|decree|load) \(([ZHdb])\)/gi, (user, key = '') => user.press(key)],
   [/\(L (\d+)\)/g, (user, percent = '') => user.type('L', percent)],
   [/type ":([^"]+)"/gi, (user, command = '') => user.type(':', command)],
   [/propose (?:a value )?\(p\)/gi, (user) => user.type('p', `v${user.cluster.requests.asked}`)],
   [/propose (tea|milk) \(p\)/gi, (user, value = '') => user.type('p', value)],
-  [/propose ["']((?:put|get) .*?)["'](?= \(p\)|\.$)/gi, (user, operation = '') => user.type('p', operation)],
+  [/propose ["']((?:put|get) .*?)["'](?= \(p\)|: |\.$)/gi, (user, operation = '') => user.type('p', operation)],
   [/when it is answered/gi, (user) => user.wait()],
-  [/select the accept for (\w+), and deliver it|deliver the accept for (\w+)/gi, eachAccept('enter')],
-  [/select the accept for (\w+), (?:and )?drop it|drop the accepts? for (\w+(?: and \w+)?)/gi, eachAccept('backspace')],
+  [
+    /select \w+'s accept for (\w+) \(Up, Down\), (?:and )?deliver it|deliver the accept for (\w+)/gi,
+    eachAccept('enter'),
+  ],
+  [
+    /select \w+'s accept for (\w+) \(Up, Down\), (?:and )?drop it|drop the accepts? for (\w+(?: and \w+)?)/gi,
+    eachAccept('backspace'),
+  ],
   [/step \(Right\)(?! until| to)/gi, (user) => user.press('right')],
   [
     /step \(Right\) (?:until|to)/gi,

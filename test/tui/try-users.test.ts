@@ -59,7 +59,7 @@ const propose: Move = async (user, random) => {
 /** Does the row's first deed that names a node, with another node of that role. */
 const withOtherNode: Move = async (user, random) => {
   const deed = deedsOf(user.row()).find(({ words }) => /\b[alpr]\d+\b/.test(words));
-  const [named = ''] = /\b[alpr]\d+\b/.exec(deed?.words ?? '') ?? [];
+  const [named = ''] = /\b[alpr]\d+\b(?!')/.exec(deed?.words ?? '') ?? [];
   const isAccept = deed?.words.includes('accept for') === true;
   const waiting = [...(user.cluster.activity?.flights() ?? [])].filter(
     ({ copies, message }) =>
@@ -73,7 +73,7 @@ const withOtherNode: Move = async (user, random) => {
   const other = pick(others, random);
   const isRefused = deed?.words.endsWith(' 0"') === true && other?.nodeFaults['slow-disk'] === undefined;
   if (deed === undefined || other === undefined || isRefused || deed.words.includes(' and a')) return null;
-  const words = deed.words.replace(named, other.label);
+  const words = deed.words.replace(new RegExp(`${named}(?!')`), other.label);
   await deedsOf(words)[0]?.run(user);
   return words;
 };
@@ -109,7 +109,9 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const row = user.row();
     check(story.push(row) < 150, 'obeying goes round in circles');
     check(mayMiss || !row.startsWith('Missed'), 'a user who obeys has not missed anything');
-    check(widthOf(row) <= 'Try 1/8 '.length + tryTextWidthMax && !/undefined|null/.test(row), 'the row can be read');
+    const { text = '', tickedText = '' } = user.store.state.tries ?? {};
+    for (const each of [text, tickedText])
+      check(widthOf(each) <= tryTextWidthMax && !/undefined|null| {2}|^Watch\.$/.test(each), `"${each}" can be read`);
     if (movesLeft > 0 && random.between(1, 100) <= movePercent) {
       const move = pick(moves, random) ?? propose;
       const done = await move(user, random);
@@ -127,7 +129,7 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
       if (user.store.state.tries?.index === index)
         await deed.run(user).catch((error) => check(false, `the row can be obeyed (${error})`));
     // These may have to be repeated, as for a duplicated message.
-    if (/^step \(Right\)$|^drop/i.test(deeds.at(-1)?.words ?? '')) continue;
+    if (/^step \(Right\)$|drop/i.test(deeds.at(-1)?.words ?? '')) continue;
     // A value that has lost to an earlier one must be proposed again.
     const hasLost = (): boolean => deeds.length > 0 && user.cluster.typedValue?.outcome?.lostReason != null;
     for (let waitedMs = 0; user.row() === row && !hasLost(); waitedMs += 100 + waitedMs / 10) {
@@ -137,7 +139,7 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const isBlocked = !wasBlocked && !user.cluster.isPaused && user.secondRow().includes('BLOCKED');
     if (isBlocked && /\([Xp]\)/.test(row))
       check(
-        /nothing is decided|blocks|value that waits|and restart/.test(row + user.row()),
+        /nothing is decided|to block|value that waits|restart \(r\)/.test(row + user.row()),
         'a line that stops the cluster says so',
       );
     await hesitate();

@@ -6,6 +6,11 @@ import {
   acceptsOf,
   deadOf,
   listed,
+  dropOf,
+  killOf,
+  loneVoteLine,
+  restartLine,
+  selectionOfAccept,
   hasTyped,
   hasVotes,
   lackingNodes,
@@ -54,6 +59,10 @@ export const mayBeDecided = (now: ClusterView): boolean =>
   isValueWaiting(now) ||
   runningOf('client', now).some(({ submittedValue, plannedValue }) => (submittedValue ?? plannedValue) !== null);
 
+/** Whether a decree that the user has opened with `d` is being decided. */
+export const isNewDecreeOpen = (now: ClusterView, start: TryStart): boolean =>
+  now.decree > start.decree && now.typedValue === null && now.chosenProposal === null && mayBeDecided(now);
+
 // A value that cannot be decided.
 
 /** The dead nodes without which nothing is decided. */
@@ -80,12 +89,14 @@ function victimsOf(now: ClusterView, start: TryStart): readonly NodeView[] {
   return blockersOf(now, start).length > 0 ? [] : running.slice(0, running.length - quorumOf(now) + 1);
 }
 
-const killOf = (node: NodeView | undefined): FirstStep => (node === undefined ? null : `kill ${node.label} (X)`);
-
 const withoutServers: Wanted = { acceptor: 0, proposer: 0, learner: 0 };
 
 export const blockValue: ThingToTry = {
-  text: (now, start) => proposalWithout(blockersOf(now, start), victimsOf(now, start)[0]?.label, 'nothing is decided'),
+  text: (now, start) =>
+    proposalWithout(
+      { dead: blockersOf(now, start), victim: victimsOf(now, start)[0]?.label, isWaiting: false },
+      'nothing is decided',
+    ),
   needs: (now, start) => stepToRun(now, start, withoutServers) ?? killOf(victimsOf(now, start).at(-2)),
   isDone: (now, start) => hasTyped(now, start) && isValueBlocked(now, start),
 };
@@ -96,16 +107,14 @@ const restartedServersOf = (now: ClusterView, start: TryStart): readonly NodeVie
 ];
 
 export const unblockValue: ThingToTry = {
-  text(now, start) {
-    const last = lackingNodes(now, start, { client: 0, learner: 0 }).at(-1) ?? restartedServersOf(now, start)[0];
-    return lineOf([restartOf(last)], 'the value that waits is decided');
-  },
+  text: (now, start) =>
+    restartLine(lackingNodes(now, start, { client: 0, learner: 0 }).at(-1), 'the value that waits is decided'),
   needs: (now, start) =>
     stepToRun(now, start, withoutServers) ?? restartOf(lackingNodes(now, start, { learner: 0 }).at(-2)),
   setUp(now, start) {
     const [victim, next] = victimsOf(now, start);
     if (victim === undefined) return isValueWaiting(now) ? null : 'propose (p)';
-    return next === undefined ? `${killOf(victim)}, which blocks the cluster` : killOf(victim);
+    return next === undefined ? `${killOf(victim)}, to block the cluster` : killOf(victim);
   },
   lasts: (now, start) => isSameDecree(now, start) && isValueWaiting(now),
   isDone: (now, start) =>
@@ -171,22 +180,19 @@ export const handleAccepts = (
 
 // One vote, which is no quorum.
 
-/** Drops all accepts but the last, and lets that one arrive. */
-export function stepsToOneVote(now: ClusterView): readonly string[] {
+/** The receivers whose accepts must be dropped: all but one, which then votes. */
+function surplusOf(now: ClusterView): readonly NodeView[] {
   const { voters, receivers } = acceptsOf(now);
-  const drops = (voters.length > 0 ? receivers : receivers.slice(0, -1)).map(
-    ({ label }) => `drop the accept for ${label} (Backspace)`,
-  );
-  return voters.length > 0 ? drops : [...drops, 'step (Right)'];
+  return voters.length > 0 ? receivers : receivers.slice(0, -1);
 }
 
+export const stepToOneVote = (now: ClusterView): FirstStep =>
+  dropOf(surplusOf(now)[0]) ?? (hasVotes(now) ? null : 'step (Right)');
+
 export function oneVoteLine(now: ClusterView): string {
-  const { voters, receivers } = acceptsOf(now);
-  const dropped = voters.length > 0 ? receivers : receivers.slice(0, -1);
-  const step = voters.length === 0 && 'step (Right)';
-  if (dropped.length === 0) return lineOf([step], `only ${(voters[0] ?? receivers[0])?.label} votes`);
-  if (dropped.length > 1) return lineOf([`drop the accepts for ${listed(dropped)} (Backspace)`, step]);
-  return lineOf([`select the accept for ${listed(dropped)}`, 'drop it (Backspace)', step]);
+  const [surplus] = surplusOf(now);
+  if (surplus !== undefined) return lineOf([selectionOfAccept(surplus, now), 'drop it (Backspace)']);
+  return hasVotes(now) ? loneVoteLine(now) : `Step (Right): only ${listed(acceptsOf(now).receivers)} votes.`;
 }
 
 // One vote, which the next proposer must adopt.
@@ -197,13 +203,19 @@ const proposerOfVote = (now: ClusterView): NodeView | undefined =>
   nodesOf('proposer', now).find(({ node }) => node === acceptsOf(now).voters[0]?.acceptedProposal?.ballot.node);
 
 /** Without the vote's proposer, another one begins a ballot. Without a second acceptor, its quorum has the vote. */
-export function killsForAdoption(now: ClusterView): readonly string[] {
+export function victimsForAdoption(now: ClusterView): readonly NodeView[] {
   const proposer = proposerOfVote(now);
   const others = runningOf('acceptor', now).filter(({ acceptedProposal }) => acceptedProposal === null);
   return [
-    ...(proposer !== undefined && isAlive(proposer) ? [`kill the proposer ${proposer.label} (X)`] : []),
-    ...(others.length >= quorumOf(now) ? [`kill the acceptor ${others[0]?.label} (X)`] : []),
+    ...(proposer !== undefined && isAlive(proposer) ? [proposer] : []),
+    ...(others.length >= quorumOf(now) ? others.slice(0, 1) : []),
   ];
+}
+
+export function adoptionKillsLine(now: ClusterView): string {
+  const victims = victimsForAdoption(now).map(({ roles, label }) => `the ${roles[0]} ${label}`);
+  if (victims.length === 0) return `Every quorum now includes ${listed(acceptsOf(now).voters)} and its vote.`;
+  return `Select and kill (X) ${victims.join(', and then ')}.`;
 }
 
 /** The voter must run, and so must a proposer other than that of its vote. */

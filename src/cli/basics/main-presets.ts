@@ -7,17 +7,19 @@ import { presetSummaries } from './preset-summaries.js';
 import * as slots from './slot-tries.js';
 import {
   acceptsOf,
+  killOf,
+  loneVoteLine,
+  otherDropsOf,
   deadOf,
   deliveryLine,
-  stepToDrop,
   hasTyped,
   hasVotes,
   lineNaming,
   lineOf,
-  listed,
   pausedLine,
   proposalWithout,
   restartedOf,
+  restartLine,
   runningOf,
   stepToDeliver,
   stepToRun,
@@ -77,13 +79,14 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
     thingsToTry: [
       'Propose a value (p), and watch both phases.',
       'Select a1, kill it (X), and propose (p): nothing is decided.',
-      'Restart a1 (r): the value that waits is decided.',
+      'Select a1, restart it (r): the value that waits is decided.',
     ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: () => 'Propose a value (p), and watch both phases.',
+          text: (now, start) =>
+            lineOf([!decrees.isNewValueWaiting(now, start) && 'propose a value (p)', 'watch both phases']),
           needs: stepToRun,
           isDone: decrees.isNewValueSettled,
         },
@@ -97,14 +100,11 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
         },
         {
           text(now, start) {
-            const isRestarted = restartedOf('acceptor', now, start).length > 0;
-            const crash =
-              deadOf('acceptor', now, start).length > 0 ? ['restart a1 (r)'] : ['kill a1 (X)', 'restart (r)'];
-            const isUp = runningOf('acceptor', now).length > 0;
-            return lineOf(
-              [...(isRestarted && isUp ? [] : crash), now.isPaused && 'go on (Z)'],
-              'its disk keeps the vote',
-            );
+            const [dead] = deadOf('acceptor', now, start);
+            if (dead !== undefined) return restartLine(dead, 'its disk keeps the vote');
+            return restartedOf('acceptor', now, start).length > 0
+              ? lineOf([now.isPaused && 'go on (Z)'], "a1's disk has kept the vote")
+              : 'Select a1, kill it (X), restart (r): its disk keeps the vote.';
           },
           fits: mayRestartVoters(isA1Alone),
           needs: (now, start) => stepToUse(now, start, { acceptor: 0, proposer: 0, learner: 0, client: 0 }),
@@ -122,13 +122,17 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
     thingsToTry: [
       'Once decided, open a decree (d): rival ballots, but one value.',
       'Pause (Z), propose tea (p), step (Right) until phase 2 begins.',
-      'Select the accept for a5, and deliver it (Enter).',
+      "Select p0's accept for a5 (Up, Down), and deliver it (Enter).",
     ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: () => 'Once decided, open a decree (d): rival ballots, but one value.',
+          text: (now, start) =>
+            lineOf(
+              [!decrees.isNewDecreeOpen(now, start) && 'once decided, open a decree (d)'],
+              'rival ballots, but one value',
+            ),
           fits: hasRivals,
           needs: (now, start) => stepToRun(now, start, { proposer: 2, client: 2 }),
           isDone: (now, start) =>
@@ -146,17 +150,17 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
         },
         {
           ...decrees.handleAccepts('tea', { proposer: 2 }, stepToDeliver),
-          text: (now) => lineOf([stepToDrop(now)]),
+          text: (now) => (otherDropsOf(now) === false ? loneVoteLine(now) : lineOf([otherDropsOf(now)])),
           fits: mayHandleAccepts(hasA3ToA5),
           isDone: (now) => acceptsOf(now).receivers.length === 0,
         },
         {
           ...decrees.handleAccepts('tea', { proposer: 2 }, decrees.stepToLoneVote),
-          text: (now) => lineOf(decrees.killsForAdoption(now)),
+          text: decrees.adoptionKillsLine,
           fits: mayHandleAccepts(hasA3ToA5),
           needs: decrees.stepToKeepVote,
           isDone: (now, start) =>
-            decrees.killsForAdoption(now).length === 0 && decrees.stepToKeepVote(now, start) === null,
+            decrees.victimsForAdoption(now).length === 0 && decrees.stepToKeepVote(now, start) === null,
         },
         {
           text(now, start) {
@@ -172,21 +176,20 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           setUp: (now, start) =>
             decrees.stepToAccepts('tea', { proposer: 2 }, now, start) ??
             decrees.stepToLoneVote(now) ??
-            decrees.killsForAdoption(now)[0] ??
-            null,
+            killOf(decrees.victimsForAdoption(now)[0]),
           lasts: (now, start) =>
             decrees.isSameDecree(now, start) &&
             now.chosenProposal === null &&
-            (!now.isPaused || decrees.killsForAdoption(now).length === 0),
+            (!now.isPaused || decrees.victimsForAdoption(now).length === 0),
           isDone: (now, start) => hasTyped(now, start) && now.chosenProposal?.value === decrees.votedValueOf(start),
           isMissed: (now, start) => !hasTyped(now, start) && now.chosenProposal !== null,
         },
         {
-          text: ({ lossRatio }) =>
-            lineOf(
-              [lossRatio > 0 ? 'with this loss, open a decree (d)' : 'set 30% loss (L 30), and open a decree (d)'],
-              'still one value',
-            ),
+          text(now, start) {
+            if (now.lossRatio === 0) return 'Set 30% loss (L 30), and open a decree (d): still one value.';
+            const opening = !decrees.isNewDecreeOpen(now, start) && 'with this loss, open a decree (d)';
+            return lineOf([opening], 'still one value');
+          },
           needs: stepToRun,
           isDone: (now, start) => now.lossRatio > 0 && decrees.isNewDecreeDecided(now, start),
         },
@@ -199,13 +202,19 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
     thingsToTry: [
       'Select a1, kill it (X), and propose (p): two votes suffice.',
       'Select a2, kill it (X), and propose (p): nothing is decided.',
-      'Restart a2 (r): the value that waits is decided.',
+      'Select a2, restart it (r): the value that waits is decided.',
     ],
     tryPlan: {
       fits: isUndisturbed,
       things: [
         {
-          text: (now, start) => proposalWithout(deadOf('acceptor', now, start), 'a1', 'two votes suffice'),
+          text(now, start) {
+            const isWaiting = decrees.isNewValueWaiting(now, start);
+            return proposalWithout(
+              { dead: deadOf('acceptor', now, start), victim: 'a1', isWaiting },
+              'two votes suffice',
+            );
+          },
           fits: hasA1ToA3,
           needs: stepToRun,
           isDone: (now, start) =>
@@ -219,13 +228,13 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           ...decrees.handleAccepts(''),
           text: decrees.oneVoteLine,
           fits: mayHandleAccepts(hasA1ToA3),
-          isDone: (now) => decrees.stepsToOneVote(now).length === 0,
+          isDone: (now) => decrees.stepToOneVote(now) === null,
         },
         {
           text: (now) => lineOf([now.isPaused && 'go on (Z)'], 'one vote is no quorum, so p0 resends the accept'),
           fits: mayHandleAccepts(hasA1ToA3),
           needs: stepToUse,
-          setUp: (now, start) => decrees.stepToAccepts('', {}, now, start) ?? decrees.stepsToOneVote(now)[0] ?? null,
+          setUp: (now, start) => decrees.stepToAccepts('', {}, now, start) ?? decrees.stepToOneVote(now),
           lasts: (now, start) => decrees.isSameDecree(now, start) && decrees.mayBeDecided(now),
           isDone: (now) => !now.isPaused && now.chosenProposal !== null,
         },
@@ -244,7 +253,10 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
       fits: isUndisturbed,
       things: [
         {
-          text: () => 'Propose (p): both learners put it in the same place.',
+          text(now, start) {
+            const isProposed = slots.isNewValueUnplaced(now, start) || slots.isNewCommandPlaced(now, start);
+            return lineOf([!isProposed && 'propose (p)'], 'both learners put it in the same place');
+          },
           fits: hasTwoLearners,
           needs: (now, start) => stepToRun(now, start, { learner: 2 }),
           isDone: (now, start) => slots.isNewCommandPlaced(now, start) && slots.caughtUpOf('learner', now).length === 2,
@@ -253,7 +265,11 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
         {
           text(now, start) {
             const [left] = runningOf('learner', now);
-            return proposalWithout(deadOf('learner', now, start), 'l2', `only ${left?.label} learns`);
+            const isWaiting = slots.isNewValueUnplaced(now, start);
+            return proposalWithout(
+              { dead: deadOf('learner', now, start), victim: 'l2', isWaiting },
+              `only ${left?.label} learns`,
+            );
           },
           fits: hasTwoLearners,
           needs: stepToRun,
@@ -278,19 +294,18 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
       fits: isUndisturbed,
       things: [
         {
-          text(now, start) {
-            const read = slots.readToTry(now, start);
-            return read === null
-              ? 'Propose "put B 1" (p). When it is answered, propose "get B".'
-              : lineNaming(read, (named) => `When it is answered, propose ${quotedUnlessNumber(named)} (p).`);
-          },
+          text: slots.putAndGetLine,
           fits: isStore,
           needs: stepToRun,
           isDone: slots.isOwnValueRead,
         },
         { ...slots.replaceLeader('replica', 'another one is elected'), fits: survivesLeader },
         {
-          text: () => 'Propose "put B 2" (p): two of three replicas are enough.',
+          text: (now, start) =>
+            lineOf(
+              [!slots.isNewCommandWaiting(now, start) && 'propose "put B 2" (p)'],
+              'two of three replicas are enough',
+            ),
           fits: isStoreOfThree,
           needs: stepToRun,
           setUp: (now, start) => slots.stepToKill('replica', now, start),
@@ -302,7 +317,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
         },
         {
           text: (now, start) =>
-            pausedLine(now, !slots.isNewWriteWaiting(now, start) && slots.lastProposal, 'to the accepts'),
+            pausedLine(now, !slots.isNewWriteWaiting(now, start) && slots.lastProposal, 'to its accepts'),
           fits: mayOrphanVote,
           needs: slots.stepToNewWrite,
           isDone: (now, start) => now.isPaused && slots.isNewWriteWaiting(now, start) && slots.isAtAccepts(now),
@@ -310,9 +325,9 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
         { ...slots.handleSlotAccepts(), text: deliveryLine, fits: mayOrphanVote, isDone: hasVotes },
         {
           ...slots.handleSlotAccepts(stepToDeliver),
-          text: (now) => lineOf(slots.stepsToOrphanVote(now)),
+          text: slots.orphanVoteLine,
           fits: mayOrphanVote,
-          isDone: (now) => slots.stepsToOrphanVote(now).length === 0,
+          isDone: (now) => slots.stepToOrphanVote(now) === null,
         },
         {
           text: ({ isPaused }, { command }) =>
@@ -322,7 +337,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           fits: mayOrphanVote,
           needs: stepToUse,
           setUp: (now, start) =>
-            slots.stepToSlotAccepts(now, start) ?? stepToDeliver(now) ?? slots.stepsToOrphanVote(now)[0] ?? null,
+            slots.stepToSlotAccepts(now, start) ?? stepToDeliver(now) ?? slots.stepToOrphanVote(now),
           lasts: () => true,
           isDone: ({ isPaused, logView }, { command }) =>
             !isPaused && (logView?.lastDecidedSlot ?? -1) >= (command?.slot ?? Infinity),
@@ -351,7 +366,11 @@ export const presetsWithTries: readonly TriedPreset[] = [
           isDone: (now) => slots.slowOf(now).some(({ label }) => label === 'r1') || now.requests.answered >= 6,
         },
         {
-          text: () => 'Propose "put B 1" (p): with r1 slow too, it waits for a disk.',
+          text: (now, start) =>
+            lineOf(
+              [!slots.isNewWriteWaiting(now, start) && 'propose "put B 1" (p)'],
+              'with r1 slow too, it waits for a disk',
+            ),
           needs: (now, start) => stepToRun(now, start, { replica: 3 }),
           setUp: (now) => slots.stepToSlow('r2', now) ?? slots.stepToSlow('r1', now),
           isDone: slots.isNewWriteAnswered,
@@ -364,12 +383,10 @@ export const presetsWithTries: readonly TriedPreset[] = [
         {
           text(now, start) {
             const slow = slots.slowOf(now).at(-1);
+            const victim = runningOf('replica', now).find((node) => node !== slow && !node.isLeader)?.label;
+            const isWaiting = slots.isNewWriteWaiting(now, start);
             const dead = deadOf('replica', now, start);
-            const fast = runningOf('replica', now).find((node) => node !== slow && !node.isLeader);
-            const proposal = 'propose "put B 3" (p)';
-            const deeds =
-              dead.length > 0 ? [`with ${listed(dead)} dead, ${proposal}`] : [`kill ${fast?.label} (X)`, proposal];
-            return lineOf(deeds, `it waits for ${slow?.label}`);
+            return proposalWithout({ dead, victim, isWaiting }, `it waits for ${slow?.label}`, 'propose "put B 3"');
           },
           needs: stepToRun,
           setUp: (now) =>

@@ -1,6 +1,8 @@
 /** The deeds and steps of the things to try in a replicated log or a broadcast. The table is in main-presets.ts. */
 import { parseWords, quoteWord } from '../../protocols/log/core/apps/words.js';
 import type { FirstStep, ThingToTry, TryStart } from '../../tui/state/tries.js';
+import type { ClientRequest } from '../../views/requests/request.js';
+import { quotedUnlessNumber } from '../../views/words/words.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import {
   acceptsOf,
@@ -9,6 +11,11 @@ import {
   hasVotes,
   lastLeaderOf,
   lineOf,
+  killOf,
+  lineNaming,
+  listed,
+  otherDropsOf,
+  restartLine,
   nodesOf,
   pausedStep,
   quorumOf,
@@ -32,9 +39,6 @@ function verbAndKeyOf(operation = ''): { readonly verb: string | null; readonly 
   return { verb, key: quoteWord(key) };
 }
 
-const setsValue = (operation?: string): boolean =>
-  ['put', 'append', 'cas'].includes(verbAndKeyOf(operation).verb ?? '');
-
 /** A read takes no slot, and waits for no disk. */
 const isRead = ({ typedCommand }: ClusterView): boolean => verbAndKeyOf(typedCommand?.operation).verb === 'get';
 
@@ -47,38 +51,59 @@ export const isNewCommandAnswered = (now: ClusterView, start: TryStart): boolean
 export const isNewWriteAnswered = (now: ClusterView, start: TryStart): boolean =>
   isNewCommandAnswered(now, start) && !isRead(now);
 
-function isCommandWaiting(now: ClusterView): boolean {
+/** Whether its client runs, and has neither refused nor forgotten the typed command. */
+function isCommandKnown(now: ClusterView): boolean {
   const { typedCommand: typed } = now;
-  if (typed === null || typed.answer !== null || typed.refusal !== null || typed.isForgotten) return false;
+  if (typed === null || typed.refusal !== null || typed.isForgotten) return false;
   return runningOf('client', now).some(({ node }) => node === typed.client);
 }
+
+const isCommandWaiting = (now: ClusterView): boolean => isCommandKnown(now) && now.typedCommand?.answer === null;
 
 const isWriteWaiting = (now: ClusterView): boolean => isCommandWaiting(now) && !isRead(now);
 
 /** The accepts of two commands would be hard to tell apart. */
-const isOnlyCommand = ({ requests }: ClusterView): boolean => requests.typedWaiting.length <= 1;
+const isOnlyCommand = ({ requests }: ClusterView): boolean => requests.waiting <= 1;
 
 export const isNewWriteWaiting = (now: ClusterView, start: TryStart): boolean =>
   hasTyped(now, start) && isWriteWaiting(now);
 
-/** Whether the newest command reads a key that the user has set. Under load, requests are not listed, and any key does. */
+/** Whether the user's new value is on its way to the learners. */
+export const isNewValueUnplaced = (now: ClusterView, start: TryStart): boolean =>
+  hasTyped(now, start) && now.typedCommand?.place === null && isCommandKnown(now);
+
+export const isNewCommandWaiting = (now: ClusterView, start: TryStart): boolean =>
+  hasTyped(now, start) && isCommandWaiting(now);
+
+/** The user's commands since the line came up. Under load, only the newest one is known. */
+function ownRequestsOf({ requests }: ClusterView, start: TryStart): readonly ClientRequest[] {
+  const known = requests.singleRequests ?? (requests.newestTyped === null ? [] : [requests.newestTyped.request]);
+  return known.filter(({ id, isTyped, state }) => id >= start.askedCount && isTyped && state !== 'given-up');
+}
+
+/** Whether the newest command reads a key that the user has set. Under load, any key counts. */
 function isReadOfOwnKey(now: ClusterView, start: TryStart): boolean {
   const { key } = verbAndKeyOf(now.typedCommand?.operation);
-  const isSet = now.requests.singleRequests?.some(
-    ({ id, isTyped, text }) => id >= start.askedCount && isTyped && setsValue(text) && verbAndKeyOf(text).key === key,
-  );
-  return hasTyped(now, start) && isRead(now) && now.typedCommand?.answer !== quoteWord(null) && (isSet ?? true);
+  const isSet =
+    now.requests.singleRequests === null ||
+    ownRequestsOf(now, start).some(({ text }) => verbAndKeyOf(text).verb !== 'get' && verbAndKeyOf(text).key === key);
+  return isSet && isRead(now) && now.typedCommand?.answer !== quoteWord(null);
 }
 
 export const isOwnValueRead = (now: ClusterView, start: TryStart): boolean =>
   isReadOfOwnKey(now, start) && isNewCommandAnswered(now, start);
 
-/** The read for the key that the user has just set. Null if there is none. */
-export function readToTry(now: ClusterView, start: TryStart): string | null {
-  const { operation } = now.typedCommand ?? {};
-  const isSet =
-    hasTyped(now, start) && setsValue(operation) && (isCommandWaiting(now) || isNewCommandAnswered(now, start));
-  return isSet || isReadOfOwnKey(now, start) ? `get ${verbAndKeyOf(operation).key}` : null;
+export function putAndGetLine(now: ClusterView, start: TryStart): string {
+  const naming = (operation: string | undefined, line: (read: string) => string): string =>
+    lineNaming(`get ${verbAndKeyOf(operation).key}`, (read) => line(quotedUnlessNumber(read)));
+  if (isOwnValueRead(now, start) || (isReadOfOwnKey(now, start) && isNewCommandWaiting(now, start)))
+    return naming(now.typedCommand?.operation, (read) => `Watch: ${read} returns your value.`);
+  const write = ownRequestsOf(now, start).findLast(({ text }) => verbAndKeyOf(text).verb !== 'get');
+  // Only these leave a value for certain.
+  if (write === undefined || !['put', 'append'].includes(verbAndKeyOf(write.text).verb ?? ''))
+    return 'Propose "put B 1" (p). When it is answered, propose "get B".';
+  const when = write.state === 'waiting' ? 'When it is answered,' : 'Now';
+  return naming(write.text, (read) => `${when} propose ${read} (p).`);
 }
 
 // A new leader.
@@ -89,10 +114,8 @@ export function replaceLeader(role: 'proposer' | 'replica', result: string): Thi
   return {
     text(now, start) {
       const old = deadOf(role, now, start).findLast(isOldLeader);
-      return lineOf(
-        old === undefined ? ['select the LEADER', 'kill it (X)'] : [`the leader ${old.label} is dead`],
-        result,
-      );
+      if (old === undefined) return lineOf(['select the LEADER', 'kill it (X)'], result);
+      return lineOf([now.leader !== null && `the leader ${old.label} is dead`], result);
     },
     needs(now, start) {
       const successors = role === 'replica' ? quorumOf(now) : 1;
@@ -125,7 +148,7 @@ export const leftBehindOf = (role: Follower, now: ClusterView, start: TryStart):
 /** Kills a node that does not lead, unless one of its role is dead. */
 export function stepToKill(role: Follower, now: ClusterView, start: TryStart): FirstStep {
   const victim = runningOf(role, now).findLast(({ isLeader }) => !isLeader);
-  return deadOf(role, now, start).length > 0 ? null : `kill ${victim?.label} (X)`;
+  return deadOf(role, now, start).length > 0 ? null : killOf(victim);
 }
 
 export function catchUp(role: Follower, proposal: string, result: string): ThingToTry {
@@ -135,8 +158,11 @@ export function catchUp(role: Follower, proposal: string, result: string): Thing
       ({ node, isLeader }) => !isLeader && (start.dead.includes(node) || hasTyped(now, start)),
     );
   return {
-    text: (now, start) =>
-      lineOf([restartOf(returnedOf(now, start)[0] ?? leftBehindOf(role, now, start).at(-1))], result),
+    text(now, start) {
+      const [returned] = returnedOf(now, start);
+      if (returned !== undefined) return lineOf([`watch ${returned.label}`], result);
+      return restartLine(leftBehindOf(role, now, start).at(-1), result);
+    },
     needs: stepToRun,
     setUp: (now, start) =>
       leftBehindOf(role, now, start).length > 0 ? null : (stepToKill(role, now, start) ?? proposal),
@@ -154,9 +180,11 @@ export const lastProposal = 'propose "put B 3" (p)';
 
 /** The experiment needs all replicas, a leader, and no other command under way. */
 function stepToFreeLog(now: ClusterView, start: TryStart, isOwnWriteWaiting: boolean): FirstStep {
-  const isBusy = isCommandWaiting(now) && (!isOwnWriteWaiting || !isOnlyCommand(now) || hasVotes(now));
+  const isBusy = isOwnWriteWaiting ? !isOnlyCommand(now) || hasVotes(now) : now.requests.waiting > 0;
+  const hasLoad = runningOf('client', now).some(({ client }) => client?.workload?.type === 'load');
   return (
     stepToExperiment(now, start, { replica: 3 }) ??
+    (hasLoad ? 'stop the load (b)' : null) ??
     (now.leader === null ? stepToAwait('a leader', now) : null) ??
     (isBusy ? stepToAwait('the answer', now) : null)
   );
@@ -191,10 +219,15 @@ export const handleSlotAccepts = (
   isMissed: (now) => !now.isPaused || acceptsOf(now).voters.length > 1 || now.typedCommand?.isDecided === true,
 });
 
-export function stepsToOrphanVote(now: ClusterView): readonly string[] {
-  const leader = lastLeaderOf(now);
-  return [stepToDrop(now), leader?.isLeader === true ? `kill the LEADER (X)` : null].filter((step) => step !== null);
-}
+const leaderToKill = (now: ClusterView): string | false =>
+  lastLeaderOf(now)?.isLeader === true && 'kill the LEADER (X)';
+
+export const stepToOrphanVote = (now: ClusterView): FirstStep => stepToDrop(now) ?? (leaderToKill(now) || null);
+
+export const orphanVoteLine = (now: ClusterView): string =>
+  stepToOrphanVote(now) === null
+    ? `Of the followers, only ${listed(acceptsOf(now).voters)} has the vote.`
+    : lineOf([otherDropsOf(now), leaderToKill(now)]);
 
 // Slow disks.
 

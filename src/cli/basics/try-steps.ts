@@ -13,7 +13,11 @@ import { formatList } from '../../views/words/words.js';
 export type Wanted = { readonly [role in Role]?: number };
 
 /** Who has voted for the typed request, not counting a leader, and to whom else its accepts are on their way. */
-type Accepts = { readonly voters: readonly NodeView[]; readonly receivers: readonly NodeView[] };
+type Accepts = {
+  readonly voters: readonly NodeView[];
+  readonly receivers: readonly NodeView[];
+  readonly sender: NodeView | undefined;
+};
 
 export const nodesOf = (role: Role, { nodes }: Pick<ClusterView, 'nodes'>): readonly NodeView[] =>
   [...nodes.values()].filter(({ roles }) => roles[0] === role);
@@ -55,8 +59,17 @@ export function lackingNodes(now: ClusterView, start: TryStart, wanted: Wanted =
   });
 }
 
-export const restartOf = (node: NodeView | undefined): FirstStep =>
-  node === undefined ? null : `restart ${node.label} (r)`;
+/** A key acts on the selected node, which may be another one. */
+const keyStep =
+  (verb: string, key: string) =>
+  (node: NodeView | undefined): FirstStep =>
+    node === undefined ? null : `${verb} ${node.label} (${key}), after selecting it`;
+
+export const restartOf = keyStep('restart', 'r');
+export const killOf = keyStep('kill', 'X');
+const resumeOf = keyStep('resume', 'z');
+export const dropOf = keyStep('drop the accept for', 'Backspace');
+const deliveryOf = keyStep('deliver the accept for', 'Enter');
 
 /** The next step to a cluster that can decide. Loss and slow disks only delay it. */
 export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
@@ -68,7 +81,7 @@ export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}
   const isImpaired = nodes.some(({ nodeFaults }) => Object.keys(nodeFaults).some((name) => name !== 'slow-disk'));
   if (isCut || isImpaired) return endFaults;
   const paused = nodes.find(({ processState }) => processState === 'paused');
-  return paused === undefined ? restartOf(lackingNodes(now, start, wanted)[0]) : `resume ${paused.label} (z)`;
+  return resumeOf(paused) ?? restartOf(lackingNodes(now, start, wanted)[0]);
 }
 
 const endFaults = 'end the faults (H)';
@@ -103,6 +116,7 @@ export function acceptsOf(now: ClusterView): Accepts {
   return {
     voters: others.filter(hasVoted),
     receivers: others.filter((node) => !hasVoted(node) && flights.some(({ to }) => to === node.node)),
+    sender: flights[0] && now.nodes.get(flights[0].key.from),
   };
 }
 
@@ -111,21 +125,28 @@ export const hasVotes = (now: ClusterView): boolean => acceptsOf(now).voters.len
 /** Suggests the last acceptor. A later line kills the first, which is the nearest to the proposers on the screen. */
 export function stepToDeliver(now: ClusterView): FirstStep {
   const { voters, receivers } = acceptsOf(now);
-  return voters.length > 0 ? null : `deliver the accept for ${receivers.at(-1)?.label} (Enter)`;
+  return voters.length > 0 ? null : deliveryOf(receivers.at(-1));
 }
+
+export const stepToDrop = (now: ClusterView): FirstStep => dropOf(acceptsOf(now).receivers[0]);
+
+/** Up and Down reach a waiting message after its sender. */
+export const selectionOfAccept = (receiver: NodeView | undefined, now: ClusterView): string =>
+  `select ${acceptsOf(now).sender?.label}'s accept for ${receiver?.label} (Up, Down)`;
+
+export const loneVoteLine = (now: ClusterView): string => `Only ${listed(acceptsOf(now).voters)} has voted for it.`;
 
 export function deliveryLine(now: ClusterView): string {
   const { voters, receivers } = acceptsOf(now);
-  return `Select the accept for ${(voters[0] ?? receivers.at(-1))?.label}, and deliver it (Enter).`;
+  if (voters.length > 0) return `The accept for ${listed(voters)} is delivered.`;
+  return lineOf([selectionOfAccept(receivers.at(-1), now), 'deliver it (Enter)']);
 }
 
-/** Drops the accepts that are left after one was delivered. */
-export function stepToDrop(now: ClusterView): FirstStep {
+/** After a delivery, the next accept is selected already. */
+export function otherDropsOf(now: ClusterView): string | false {
   const { receivers } = acceptsOf(now);
-  if (receivers.length === 0) return null;
-  return receivers.length === 1
-    ? `drop the accept for ${listed(receivers)} (Backspace)`
-    : `drop the accepts for ${listed(receivers)} (Backspace, twice)`;
+  if (receivers.length > 1) return `drop the accepts for ${listed(receivers)} (Backspace, twice)`;
+  return receivers.length > 0 && `drop the accept for ${listed(receivers)} (Backspace)`;
 }
 
 // The wording of a line.
@@ -150,10 +171,17 @@ export function lineNaming(value: string, lineWith: (named: string) => string): 
 }
 
 /** Asks for a proposal while nodes are dead. If none is, it suggests a victim. */
-export const proposalWithout = (dead: readonly NodeView[], victim: string | undefined, result: string): string =>
-  dead.length > 0
-    ? lineOf([`with ${listed(dead)} dead, propose (p)`], result)
-    : lineOf([`select ${victim}`, 'kill it (X)', 'propose (p)'], result);
+export function proposalWithout(
+  { dead, victim, isWaiting }: { dead: readonly NodeView[]; victim: string | undefined; isWaiting: boolean },
+  result: string,
+  proposal = 'propose (p)',
+): string {
+  if (dead.length === 0) return lineOf([`select ${victim}`, 'kill it (X)', proposal], result);
+  return lineOf([!isWaiting && `with ${listed(dead)} dead, ${proposal}`], result);
+}
+
+export const restartLine = (node: NodeView | undefined, result: string): string =>
+  lineOf(node === undefined ? [] : [`select ${node.label}`, 'restart it (r)'], result);
 
 /** The line with which a paused experiment begins. `proposal` is false once the user has proposed. */
 export const pausedLine = ({ isPaused }: ClusterView, proposal: string | false, goal: string): string =>

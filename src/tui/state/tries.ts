@@ -9,7 +9,7 @@ import type { Narration } from '../../timeline/narration.js';
 export type FirstStep = string | null;
 
 export type ThingToTry = {
-  /** What is left to do, and what comes of it. It has at most `tryTextWidthMax` columns. */
+  /** What is left to do, and what comes of it. It also stands beside the tick, and has at most `tryTextWidthMax` columns. */
   text(now: ClusterView, start: TryStart): string;
   /** Whether it works as it says in the preset, which `--set` may have changed. By default, it always does. */
   fits?(preset: Preset): boolean;
@@ -46,10 +46,8 @@ export type Tries = {
   readonly isSetUp: boolean;
   /** Whether the user has missed a moment, and the experiment cannot begin again yet. */
   readonly isMissed: boolean;
-  /** The row names this step in place of `askedText`. */
-  readonly step: FirstStep;
-  /** The thing's line, as it was last shown. Empty if steps have stood in its place all along. */
-  readonly askedText: string;
+  /** What the row says: the thing's line, or a step that must come first. */
+  readonly text: string;
   /** The line of the thing before `index`, as it was when that was done. It stands with a tick until `tickedUntilMs`. */
   readonly tickedText: string;
   readonly tickedUntilMs: number;
@@ -115,7 +113,7 @@ function beginTries(presets: readonly NamedTryPlan[], present: ClusterView): Tri
   return turnTo(0, { things, index: 0, start, ...unread, tickedText: '', tickedUntilMs: 0 }, present);
 }
 
-const unread = { isSetUp: false, isMissed: false, step: null, askedText: '' };
+const unread = { isSetUp: false, isMissed: false, text: '' };
 
 const turnTo = (index: number, tries: Tries, now: ClusterView): Tries =>
   withRow({ ...tries, index, start: startOf(now, tries.start), ...unread }, now);
@@ -129,7 +127,7 @@ function followTries(tries: Tries, now: ClusterView, nowMs: number): Tries {
     return withRow({ ...turnTo(pause, tries, now), isMissed: true, tickedUntilMs: 0 }, now);
   }
   if (!thing.isDone(now, start)) return withRow(tries, now);
-  const tick = { tickedText: tries.askedText || thing.text(now, start), tickedUntilMs: nowMs + tickShownMs };
+  const tick = { tickedText: thing.text(now, start), tickedUntilMs: nowMs + tickShownMs };
   // An earlier kill may have done the next thing already.
   return followTries({ ...turnTo(index + 1, tries, now), ...tick }, now, nowMs);
 }
@@ -143,10 +141,9 @@ function withRow(tries: Tries, now: ClusterView): Tries {
   const isSetUp = setUpStep === null;
   const start = isSetUp && !tries.isSetUp ? startOf(now, tries.start) : tries.start;
   const step = thing.needs?.(now, start) ?? setUpStep;
-  const askedText = step === null ? thing.text(now, start) : tries.askedText;
   const isMissed = tries.isMissed && step !== null;
-  const isSame = isSetUp === tries.isSetUp && step === tries.step && askedText === tries.askedText;
-  return isSame && isMissed === tries.isMissed ? tries : { ...tries, start, isSetUp, isMissed, step, askedText };
+  const text = step === null ? thing.text(now, start) : `${isMissed ? 'the moment. To try again,' : 'First'} ${step}.`;
+  return isSetUp === tries.isSetUp && text === tries.text ? tries : { ...tries, start, isSetUp, isMissed, text };
 }
 
 /** Whether the row leads the user through the waiting messages of a paused experiment. */
@@ -158,13 +155,12 @@ export const skipTry = (tries: Tries, cluster: ClusterView): Tries =>
 
 /** The line for the screen. */
 export function tryLineOf(
-  { things, index, isMissed, step, askedText, tickedText, tickedUntilMs }: Tries,
+  { things, index, isMissed, text, tickedText, tickedUntilMs }: Tries,
   nowMs: number,
 ): { readonly label: string; readonly text: string; readonly isTicked: boolean } {
-  if (isMissed) return { label: 'Missed', text: `That moment has passed. To try again, ${step}.`, isTicked: false };
+  if (isMissed) return { label: 'Missed', text, isTicked: false };
   if (nowMs < tickedUntilMs) return { label: `  ✓ ${index}/${things.length}`, text: tickedText, isTicked: true };
   if (index === things.length)
     return { label: '✓ Done.', text: 'Go on by yourself: B has more faults.', isTicked: true };
-  const text = step === null ? askedText : `First ${step}.`;
   return { label: `Try ${index + 1}/${things.length}`, text, isTicked: false };
 }
