@@ -27,6 +27,14 @@ test.each([
   await program.nothingLeft();
 });
 
+test('a search without enough file descriptors says so', async () => {
+  const words = [process.execPath, mainPath, 'hunt', '--bin', echo, '-w', 'echo', '--node-count', '3'];
+  const program = start([], { shell: `ulimit -n 45; exec ${shellQuoted(words)}` });
+  expect((await program.exit).code).toBe(2);
+  expect(program.stderr()).toContain('too many open files; raise the limit that "ulimit -n" shows');
+  await program.nothingLeft();
+});
+
 test('a replay with a program that does not exist violates nothing', async () => {
   const { code, stderr } = await run('hunt', '--bin', 'no-such-program', '--replay', schedule);
   expect(stderr).toBe('paxos-tui: no-such-program cannot be started: there is no such program\n');

@@ -8,7 +8,13 @@ import { internalErrorText } from '../../system/internal-error.js';
 import { canSendSignals } from '../../system/platform.js';
 import { signalExitCodes } from '../../system/signal-codes.js';
 import { printNotice } from './say.js';
-import { awaitErrorReason, errorReason, isWorkingFolderError, StartError } from '../../system/system-reason.js';
+import {
+  awaitErrorReason,
+  errorReason,
+  isWorkingFolderError,
+  StartError,
+  startFailureReason,
+} from '../../system/system-reason.js';
 
 export function exitOnFatalError(): void {
   terminalDescriptors = [0, 1, 2].filter(isatty);
@@ -50,6 +56,7 @@ export function exitWithError(error: unknown): void {
   }
   if (isTerminalGone() && (error as NodeJS.ErrnoException | null)?.code === 'EIO') exitProcess(signalExitCodes.SIGHUP);
   if (isWorkingFolderError(error)) exitWithReason(errorReason(error));
+  if ((error as NodeJS.ErrnoException | null)?.code === 'EMFILE') exitWithReason(startFailureReason(error));
   const isTheirs = isUserCodeError(error);
   process.once('exit', () => {
     printNotice(isTheirs ? error.message.replaceAll(/\s*\n\s*/g, ' ') : `internal error: ${internalErrorText(error)}`);

@@ -3,13 +3,17 @@
  * may return old data. Once the faults have ended, each final read must return all acknowledged data.
  */
 import type { NodeId } from '../../paxos/ballot.js';
+import { keepNewest } from '../../collections/update.js';
 import { exactIntegerOf } from '../../schema/exact-json.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import type { Evidence } from '../../checker/verdict/verdict.js';
 import { type Violations, evidence, shortenedText } from '../../checker/verdict/violations.js';
 import type { HostedPropertyName } from './property-sentences.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
-import { mayBeUndelivered, refusalAdvice, refusalEvidence, RequestedValues } from './refusals.js';
+import { mayBeUndelivered, refusalEvidence, refusalHint, RequestedValues } from './refusals.js';
+
+/** The search for refused additions that explain a sum takes quadratic time. It only adds a hint to the verdict. */
+const suspectsMax = 1_000;
 
 type FinalReadProblem = {
   readonly read: HostedOperation;
@@ -121,10 +125,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
     refused?: HostedOperation,
   ): void {
     const more = refused === undefined ? [] : [refusalEvidence(this.violations, refused)];
-    const hint = more.map(
-      (each) => `. The value fits if refused requests took effect: ${each.text}. That error ${refusalAdvice}`,
-    );
-    this.violations.addNeverReportedEvent(property, text + hint.join(''), first, second, more);
+    this.violations.addNeverReportedEvent(property, text + more.map(refusalHint).join(''), first, second, more);
   }
 }
 
@@ -233,7 +234,7 @@ export class CounterChecker extends FinalReadChecker {
     if (delta !== undefined) {
       if (outcome !== 'failed') return;
       this.#additions.delete(operation);
-      if (!mayBeUndelivered(operation)) this.#refusedAdditions.set(operation, delta);
+      if (!mayBeUndelivered(operation)) keepNewest(this.#refusedAdditions.set(operation, delta), suspectsMax);
       if (delta < 0) this.#lowest -= delta;
       else this.#highest -= delta;
       return;

@@ -36,6 +36,10 @@ export function refusalEvidence(violations: Violations, refused: HostedOperation
   return evidence(refused.completion?.origin ?? refused.callOrigin, text, { nodes: [refused.node] });
 }
 
+/** Follows a violation's sentence, if a refused request is only one of its possible causes. */
+export const refusalHint = (refusal: Evidence): string =>
+  `. The value fits if refused requests took effect: ${refusal.text}. That error ${refusalAdvice}`;
+
 /** A client records error 1 by itself if the program is not running. Such a request is no suspect. */
 export const mayBeUndelivered = (refused: HostedOperation): boolean => errorCodeOf(refused) === 1;
 

@@ -242,7 +242,9 @@ async function repeat(
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
   const excuse = problems.length === 0 ? '; this is normal if your program now sends different messages' : '';
   const passedOver = left === 0 ? '' : `. The replay skipped ${steps}${excuse}`;
-  const outcome = result.hasGivenUp ? `safety is unknown: ${result.unjudged[0]}` : 'no property was violated this time';
+  const outcome = result.hasGivenUp
+    ? `safety is unknown: ${result.unjudged.join('; ')}`
+    : 'no property was violated this time';
   printNotice(`${outcome}${passedOver}`);
   return keepRecording(result, options, result.hasGivenUp ? exitCodes.verdictUnknown : exitCodes.success);
 }

@@ -114,6 +114,7 @@ export function parseSchedule(text: string): ParsedSchedule {
 const isMeantAsStep = (line: string): boolean =>
   parseFault(line) !== null ||
   /^(?:ask|deliver|lose|drop|wait|read-all)(?:\s|$)/i.test(line) ||
+  /^(?:kill|crash|restart)\W+n\d/i.test(line) ||
   /^[a-z]+\s+[nc]\d+\s*(?:->|$)/i.test(line);
 
 const parseFault = (line: string) =>

@@ -92,6 +92,30 @@ test.each([
   expect(verdict.isOnlyUntested).toBeUndefined();
 });
 
+test.each([
+  ['after its retry', 'refuse retry read', 'holds'],
+  ['before its retry', 'refuse read retry', 'violated'],
+  ['after two refusals', 'refuse refuse read', 'violated'],
+])("a read of a refused transaction's value %s", (_when, order, state) => {
+  const txn = [['append', 1, 5]];
+  const exchanges: { readonly [name: string]: Exchange } = {
+    refuse: [
+      { type: 'txn', txn },
+      { type: 'error', code: 30 },
+    ],
+    retry: [
+      { type: 'txn', txn },
+      { type: 'txn_ok', txn },
+    ],
+    read: [
+      { type: 'txn', txn: [['r', 1, null]] },
+      { type: 'txn_ok', txn: [['r', 1, [5]]] },
+    ],
+  };
+  const history = order.split(' ').map((name) => exchanges[name] as Exchange);
+  expect(verdictOf(traceOf('txn-list-append', history, [], 'read-committed')).state).toBe(state);
+});
+
 test.each(hostedWorkloads)('a run of %s without a request had merely nothing to check', (workload) => {
   expect(verdictOf(traceOf(workload, []))).toMatchObject({ state: 'unknown', isOnlyUntested: true });
 });

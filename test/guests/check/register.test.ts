@@ -242,7 +242,7 @@ describe('a checker that forgets the past after each answer', () => {
     test.each([
       ['proves that its new value cannot be read', '2r2@11-12', [1, 3, 5, 11]],
       ['leaves it out of other evidence', '2x3>4@9-10', [5, 9]],
-      ['blames a refused write of the old value', '1f1@9-10 2r2@11-12', [9, 11, 1, 3, 5]],
+      ['suspects a refused write of the old value', '1f1@9-10 2r2@11-12', [1, 3, 5, 11, 9]],
       ['accepts a second write of the old value', '1w1@9-10 2r1@11-12', []],
       ['lets it succeed after that write', '1w1@9-10 2r2@11-12', []],
       ['lets it succeed only once', '1w1@9-10 2r2@11-12 1w1@13-14 2r2@15-16', [3, 11, 13, 15]],
@@ -330,10 +330,16 @@ describe('a refused request that took effect', () => {
     ['a write that a compare-and-set saw', 'w1 f2 c2>3', [2, 4]],
     ['a write that an unanswered compare-and-set saw', 'w1 f2 c2>3? r3', [2, 6, 4]],
     ['a write from before the pruned past', 'f2 w1 r1 w3 r3 r2', [0, 10]],
-    ['a write of a value that was there before', 'w1 w2 f1 r1', [4, 6, 0, 2]],
   ])('is cited first: %s', (_name, words, calls) => {
     expect(textOf(words)).toContain('use error 13');
     expect(citedCalls(inTurn(words.split(' ')))).toEqual(calls);
+  });
+
+  test('is only a possible cause if the read may be stale', () => {
+    expect(textOf('w1 w2 f1 r1')).toMatch(
+      /out of date.*\. The value fits if refused requests took effect: .*error 13$/,
+    );
+    expect(citedCalls(inTurn(['w1', 'w2', 'f1', 'r1']))).toEqual([0, 2, 6, 4]);
   });
 
   test.each([

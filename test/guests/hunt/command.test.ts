@@ -36,6 +36,8 @@ test.each([
   [`${answer}ask c1->n0 {"type":`, 5, 'is not a valid step'],
   [`${answer}kil n0`, 5, 'is not a valid step'],
   [`${answer}delivr n0->n1 prepare`, 5, 'is not a valid step'],
+  [`${answer}crash n0 # and lose its memory`, 5, 'is not a valid step'],
+  [`${answer}Kill: n0`, 5, 'is not a valid step'],
   [`${answer}Wait`, 5, 'is not a valid step'],
 ])('%j is refused', (text, line, reason) => {
   expect(parseSchedule(text)).toMatchObject({ ok: false, line, reason: expect.stringMatching(reason) });
