@@ -26,7 +26,7 @@ test('a hosted program is killed, restarted, sent a request, and ends with the d
     await terminal.untilNot(/no faults/);
     terminal.press('r');
     await terminal.until(/── n0 restarts ──/);
-    await terminal.until(/n0 restarts with the data/); // If this notice came later, it would replace the next one.
+    await terminal.until(/n0 restarts with its saved/); // If this notice came later, it would replace the next one.
     terminal.press('p');
     await terminal.until(/read KEY; write KEY VALUE; cas KEY FROM TO/);
     terminal.press('write film Barbie\r');

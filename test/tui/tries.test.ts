@@ -129,6 +129,11 @@ describe('the row follows its user', () => {
     ['run2', 'key d', 'Try 1/7 Watch: rival ballots'],
     ['run', 'obey 2; kill p0 (X); restart a1 (r); restart p0 (r)', 'Try 3/5 Watch: the value that waits is decided.'],
     ['multicast', 'obey; kill the LEADER (X)', 'Try 2/4 Watch: the standby leads.'],
+    ['replicas', 'p put B 1; wait; p delete B; wait; p get B', 'Try 1/8 Propose "put B 1"'],
+    // What was proposed before the line's fault does not count.
+    ['run2', 'obey 6; key d; wait; (L 30); wait', 'Try 7/7 With this loss, open a decree (d)'],
+    ['slow-followers', 'obey 2; p put x 1; wait; type ":slow-disk r1 0"', 'Try 3/4 Propose "put B 2" (p): fast again.'],
+    ['slow-followers', 'obey 3; p put y 2; wait; kill r1 (X)', 'Try 4/4 With r1 dead, propose'],
     // An earlier kill counts while its effect lasts. An earlier proposal does not.
     ['multicast', 'kill the LEADER (X); p tea; wait', 'Try 3/4 Select l2'],
     ['replicas', 'kill the LEADER (X); wait; obey', 'Try 3/8 Propose "put B 2"'],
@@ -164,7 +169,9 @@ describe('the row follows its user', () => {
 
   test('a wiped disk leads to a new run', async () => {
     const user = await played('run3', 'kill a1 (X); key R y; wait');
-    expect(user.row()).toBe('Try 1/6 First start the run again (S): a1 has lost its disk.');
+    expect(user.row()).toBe('Try 1/6 First start again (S): a1 lost its disk.');
+    const wiped = await played('run', 'obey 4; kill a1 (X); key R y Z; wait');
+    expect(wiped.row()).toMatch(/^Try 5\/5 First start again/);
   });
 
   test.each([
@@ -280,6 +287,14 @@ describe('the line', () => {
     await user.wait();
     expect(user.row()).toContain(again);
     expect((await obeyAll(user)).join('\n')).not.toContain('Missed');
+  });
+
+  test('says Missed in run2 if tea is chosen before the user has proposed, and then begins again', async () => {
+    const user = await played('run2', 'obey 5; key Z');
+    while (indexOf(user) === 5) await user.wait(100);
+    expect(user.row()).toMatch(/^Missed the moment/);
+    const hasty = await played('run2', 'obey 5; key Z; wait');
+    expect(hasty.row()).toMatch(/^Try 2\/7 Pause/);
   });
 
   test('is not covered by the notice of a delivery or drop that it asks for', async () => {

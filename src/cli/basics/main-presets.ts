@@ -111,7 +111,8 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           setUp: (now, start) => (hasVotes(now) ? null : decrees.stepToVote(now, start)),
           lasts: decrees.isSameDecree,
           isDone: (now, start) =>
-            !now.isPaused && restartedOf('acceptor', now, start).some(({ processState }) => processState === 'up'),
+            !now.isPaused &&
+            restartedOf('acceptor', now, start).some((node) => node.processState === 'up' && !node.mustAbstain),
         },
       ],
     },
@@ -182,7 +183,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
             now.chosenProposal === null &&
             (!now.isPaused || decrees.victimsForAdoption(now).length === 0),
           isDone: (now, start) => hasTyped(now, start) && now.chosenProposal?.value === decrees.votedValueOf(start),
-          isMissed: (now, start) => !hasTyped(now, start) && now.chosenProposal !== null,
+          isMissed: (now, start) => !hasTyped(now, start) && acceptsOf(now).voters.length > 1,
         },
         {
           text(now, start) {
@@ -191,7 +192,8 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
             return lineOf([opening], 'still one value');
           },
           needs: stepToRun,
-          isDone: (now, start) => now.lossRatio > 0 && decrees.isNewDecreeDecided(now, start),
+          hasItsFaults: ({ lossRatio }) => lossRatio > 0,
+          isDone: decrees.isNewDecreeDecided,
         },
       ],
     },
@@ -378,7 +380,8 @@ export const presetsWithTries: readonly TriedPreset[] = [
         {
           text: (now) => lineOf([...slots.stepsToFastWrites(now).slice(-1), 'propose "put B 2" (p)'], 'fast again'),
           needs: (now, start) => stepToRun(now, start) ?? slots.stepsToFastWrites(now).at(-2) ?? null,
-          isDone: (now, start) => slots.stepsToFastWrites(now).length === 0 && slots.isNewWriteAnswered(now, start),
+          hasItsFaults: (now) => slots.stepsToFastWrites(now).length === 0,
+          isDone: slots.isNewWriteAnswered,
         },
         {
           text(now, start) {
@@ -393,10 +396,8 @@ export const presetsWithTries: readonly TriedPreset[] = [
             slots.slowOf(now).length > 0
               ? null
               : slots.stepToSlow(runningOf('replica', now).at(-1)?.label ?? 'r2', now),
-          isDone: (now, start) =>
-            slots.slowOf(now).length > 0 &&
-            deadOf('replica', now, start).length === 1 &&
-            slots.isNewWriteAnswered(now, start),
+          hasItsFaults: (now, start) => deadOf('replica', now, start).length === 1,
+          isDone: slots.isNewWriteAnswered,
         },
       ],
     },

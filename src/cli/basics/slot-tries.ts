@@ -96,12 +96,14 @@ export const isOwnValueRead = (now: ClusterView, start: TryStart): boolean =>
 export function putAndGetLine(now: ClusterView, start: TryStart): string {
   const naming = (operation: string | undefined, line: (read: string) => string): string =>
     lineNaming(`get ${verbAndKeyOf(operation).key}`, (read) => line(quotedUnlessNumber(read)));
-  if (isOwnValueRead(now, start) || (isReadOfOwnKey(now, start) && isNewCommandWaiting(now, start)))
-    return naming(now.typedCommand?.operation, (read) => `Watch: ${read} returns your value.`);
+  const watching = (): string => naming(now.typedCommand?.operation, (read) => `Watch: ${read} returns your value.`);
+  if (isOwnValueRead(now, start)) return watching();
   const write = ownRequestsOf(now, start).findLast(({ text }) => verbAndKeyOf(text).verb !== 'get');
+  const { verb, key } = verbAndKeyOf(write?.text);
   // Only these leave a value for certain.
-  if (write === undefined || !['put', 'append'].includes(verbAndKeyOf(write.text).verb ?? ''))
+  if (write === undefined || (verb !== 'put' && verb !== 'append'))
     return 'Propose "put B 1" (p). When it is answered, propose "get B".';
+  if (isRead(now) && isCommandWaiting(now) && verbAndKeyOf(now.typedCommand?.operation).key === key) return watching();
   const when = write.state === 'waiting' ? 'When it is answered,' : 'Now';
   return naming(write.text, (read) => `${when} propose ${read} (p).`);
 }

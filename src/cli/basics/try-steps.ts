@@ -75,7 +75,7 @@ const deliveryOf = keyStep('deliver the accept for', 'Enter');
 export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
   const nodes = [...now.nodes.values()];
   const wiped = nodes.find((node) => hasLostVote(node, now));
-  if (wiped !== undefined) return `start the run again (S): ${wiped.label} has lost its disk`;
+  if (wiped !== undefined) return `start again (S): ${wiped.label} lost its disk`;
   const { rules = [], groups = [] } = now.faultSettings ?? {};
   const isCut = groups.length > 0 || rules.some(({ lossRatio, isHeld }) => lossRatio === 1 || isHeld);
   const isImpaired = nodes.some(({ nodeFaults }) => Object.keys(nodeFaults).some((name) => name !== 'slow-disk'));

@@ -45,7 +45,8 @@ export const killNode = (node: NodeView): ScreenCommand => ({
 export const restartNode = (node: NodeView, wipe: boolean): ScreenCommand => ({
   type: 'request',
   request: { type: 'restart', node: node.node, wipe },
-  doneText: wipe ? `${node.label} restarts with an empty disk.` : `${node.label} restarts with the data on its disk.`,
+  // Short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
+  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}.`,
 });
 
 export const pauseNode = (node: NodeView, doneText = `${node.label} is paused.`): ScreenCommand => ({

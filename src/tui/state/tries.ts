@@ -19,6 +19,8 @@ export type ThingToTry = {
   setUp?(now: ClusterView, start: TryStart): FirstStep;
   /** Whether the deed is under way, so that the situation need not be set up again. */
   lasts?(now: ClusterView, start: TryStart): boolean;
+  /** Whether the faults are as the line asks. What is proposed while they are not does not count. */
+  hasItsFaults?(now: ClusterView, start: TryStart): boolean;
   isDone(now: ClusterView, start: TryStart): boolean;
   /** Whether the user has gone past the moment for it. The experiment then begins again, at its pause. */
   isMissed?(now: ClusterView, start: TryStart): boolean;
@@ -126,6 +128,10 @@ function followTries(tries: Tries, now: ClusterView, nowMs: number): Tries {
     const pause = things.findLastIndex(({ setUp }, earlier) => earlier < index && setUp === undefined);
     return withRow({ ...turnTo(pause, tries, now), isMissed: true, tickedUntilMs: 0 }, now);
   }
+  if (thing.hasItsFaults?.(now, start) === false) {
+    const hasProposed = typedKeyOf(now) !== start.typed || now.decree !== start.decree;
+    return withRow(hasProposed ? { ...tries, start: startOf(now, start) } : tries, now);
+  }
   if (!thing.isDone(now, start)) return withRow(tries, now);
   const tick = { tickedText: thing.text(now, start), tickedUntilMs: nowMs + tickShownMs };
   // An earlier kill may have done the next thing already.
@@ -143,7 +149,8 @@ function withRow(tries: Tries, now: ClusterView): Tries {
   const step = thing.needs?.(now, start) ?? setUpStep;
   const isMissed = tries.isMissed && step !== null;
   const text = step === null ? thing.text(now, start) : `${isMissed ? 'the moment. To try again,' : 'First'} ${step}.`;
-  return isSetUp === tries.isSetUp && text === tries.text ? tries : { ...tries, start, isSetUp, isMissed, text };
+  const isSame = isSetUp === tries.isSetUp && isMissed === tries.isMissed && text === tries.text;
+  return isSame ? tries : { ...tries, start, isSetUp, isMissed, text };
 }
 
 /** Whether the row leads the user through the waiting messages of a paused experiment. */

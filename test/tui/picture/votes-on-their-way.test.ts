@@ -53,6 +53,8 @@ describe('votes that are on their way count as received', { tags: 'slow' }, () =
     ['replicas', 'kill FOLLOWERS', true],
     ['multicast', 'kill a1 a2 a3', true],
     ['multicast', 'kill a1 a2 a3 p1 p2', true],
+    ['multicast', 'cut p1 p2 -> l1 l2; kill a1 a2 a3', true],
+    ['multicast', 'loss 100%', false],
   ] as const)('in %s, after "%s"', async (target, faults, isPaused) => {
     const { user, watch } = await withVotesSent(target, '', faults, { isPaused });
     expect(await watch(150)).not.toContain('BLOCKED');

@@ -1,6 +1,6 @@
 /** What the learners of a broadcast can still print under the faults in force. */
 import { maxOf } from '../../../collections/long-lists.js';
-import type { NodeId } from '../../../paxos/ballot.js';
+import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
 import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
@@ -74,11 +74,12 @@ function completesQuorum({ counter, slot }: Count, sent: readonly SentVote[], ru
   const arriving = arrivingVoters({ counter, slot }, sent, run);
   if (proposal === null || arriving.length === 0 || !links.runs(counter)) return false;
   const leader = leaderOfBallot(proposal.ballot);
-  const tally = run.cluster.activity?.progressOf(counter).votes;
+  const { votes: tally, heardOffer: heard } = run.cluster.activity?.progressOf(counter) ?? {};
+  const hasValue = heard != null && heard.slot >= slot && isSameBallot(heard.ballot, proposal.ballot);
   const counted = tally != null && tally.decree >= slot ? tally.from : [];
   const coming = comingVoters({ leader, counter }, run, links);
   return (
-    links.isOpen(leader, counter, 'slot-accept') &&
+    (hasValue || links.isOpen(leader, counter, 'slot-accept')) &&
     new Set([...counted, ...arriving, ...coming]).size >= slotQuorums(run).phase2
   );
 }
