@@ -25,8 +25,8 @@ export class NodeProgress {
   votes: Tally | null = null;
   /** What the node last proposed. */
   offer: (Proposal & { readonly decree: Decree }) | null = null;
-  /** The last slot of the newest accept that the node has received. A learner of a broadcast gets its values so. */
-  heardOffer: { readonly slot: number; readonly ballot: Ballot } | null = null;
+  /** The slots of the newest accept that the node has received. A learner of a broadcast gets its values so. */
+  heardOffer: { readonly first: number; readonly count: number; readonly ballot: Ballot } | null = null;
   /** In the newest single decree: the first value that a client asked of the proposer, and its newest proposal. */
   proposing: { readonly decree: Decree; readonly own: string | null; readonly proposal: Proposal | null } | null = null;
   /** When a client last began an operation, and so stopped showing its previous answer. */
@@ -80,7 +80,7 @@ export class NodeProgress {
         this.votes = withAnswer(this.votes, message.decree, message.proposal.ballot, from);
         break;
       case 'slot-accept':
-        this.heardOffer = { slot: message.first + message.values.length - 1, ballot: message.ballot };
+        this.heardOffer = { first: message.first, count: message.values.length, ballot: message.ballot };
         break;
       case 'slot-accepted':
         this.votes = withAnswer(this.votes, message.first + message.count - 1, message.ballot, from);

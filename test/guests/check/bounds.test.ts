@@ -93,10 +93,11 @@ test.each([
 });
 
 test.each([
-  ['after its retry', 'refuse retry read', 'holds'],
-  ['before its retry', 'refuse read retry', 'violated'],
-  ['after two refusals', 'refuse refuse read', 'violated'],
-])("a read of a refused transaction's value %s", (_when, order, state) => {
+  ['after its retry', 'refuse retry read', 'read-committed', 'holds'],
+  ['before its retry', 'refuse read retry', 'read-committed', 'unknown'],
+  ['after two refusals', 'refuse refuse read', 'read-committed', 'violated'],
+  ['that may be dirty', 'refuse retry read', 'read-uncommitted', 'unknown'],
+] as const)("a read of a refused transaction's value %s", (_when, order, model, state) => {
   const txn = [['append', 1, 5]];
   const exchanges: { readonly [name: string]: Exchange } = {
     refuse: [
@@ -113,7 +114,7 @@ test.each([
     ],
   };
   const history = order.split(' ').map((name) => exchanges[name] as Exchange);
-  expect(verdictOf(traceOf('txn-list-append', history, [], 'read-committed')).state).toBe(state);
+  expect(verdictOf(traceOf('txn-list-append', history, [], model)).state).toBe(state);
 });
 
 test.each(hostedWorkloads)('a run of %s without a request had merely nothing to check', (workload) => {

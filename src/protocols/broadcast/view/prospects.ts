@@ -75,7 +75,11 @@ function completesQuorum({ counter, slot }: Count, sent: readonly SentVote[], ru
   if (proposal === null || arriving.length === 0 || !links.runs(counter)) return false;
   const leader = leaderOfBallot(proposal.ballot);
   const { votes: tally, heardOffer: heard } = run.cluster.activity?.progressOf(counter) ?? {};
-  const hasValue = heard != null && heard.slot >= slot && isSameBallot(heard.ballot, proposal.ballot);
+  const hasValue =
+    heard != null &&
+    heard.first <= slot &&
+    slot < heard.first + heard.count &&
+    isSameBallot(heard.ballot, proposal.ballot);
   const counted = tally != null && tally.decree >= slot ? tally.from : [];
   const coming = comingVoters({ leader, counter }, run, links);
   return (
