@@ -152,6 +152,8 @@ describe('the row follows its user', () => {
     ['run3', 'obey 3; key Z', 'Try 4/6 Propose (p), and step (Right) until'],
     ['replicas', 'obey 4; key b', 'Try 5/8 First stop the load (b).'],
     ['run2', 'obey 4; kill a5 (X)', 'Try 5/7 First restart a5 (r)'],
+    ['run2', `obey 5; p milk; key${' right'.repeat(4)}`, 'Try 6/7 Go on (Z): proposers must adopt tea.'],
+    ['run2', `obey 5; p milk; key${' right'.repeat(8)}`, 'Try 7/7 First go on (Z).'],
     ['run2', 'obey 5; key H', 'Try 6/7 First kill p0 (X)'],
   ])('%s, after %s', async (name, moves, row) => {
     const user = await played(name, moves);

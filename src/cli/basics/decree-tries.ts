@@ -129,7 +129,7 @@ export const proposalOf = (value: string, now: ClusterView, start: TryStart): st
   !isNewValueWaiting(now, start) && proposing(value);
 
 /** A rival's ballot could overtake the one that the user is handling. */
-const hasRivalBallots = (now: ClusterView): boolean =>
+export const hasRivalBallots = (now: ClusterView): boolean =>
   nodesOf('proposer', now).filter(({ ballot }) => ballot !== null).length > 1;
 
 /** An experiment needs a decree of its own, so one that is under way must be decided first. */

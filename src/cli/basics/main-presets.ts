@@ -181,7 +181,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           lasts: (now, start) =>
             decrees.isSameDecree(now, start) &&
             now.chosenProposal === null &&
-            (!now.isPaused || decrees.victimsForAdoption(now).length === 0),
+            (!now.isPaused || decrees.hasRivalBallots(now) || decrees.victimsForAdoption(now).length === 0),
           isDone: (now, start) => hasTyped(now, start) && now.chosenProposal?.value === decrees.votedValueOf(start),
           isMissed: (now, start) => !hasTyped(now, start) && acceptsOf(now).voters.length > 1,
         },
