@@ -28,18 +28,18 @@ test('hadFaults is true after a partition or a restart', () => {
   expect(hadFaults(faults([[0], [1]]), faults([]))).toBe(true);
 });
 
-test('a value has spread once the latest read of every node shows it', () => {
+test.each([[[]], [null]])('a value has spread once the latest read of every node shows it, and not %j', (empty) => {
   const cost = new RunCostFold();
-  const read = (messages: readonly number[], final = {}) =>
+  const read = (messages: readonly number[] | null, final = {}) =>
     [
       { type: 'read', ...final },
       { type: 'read_ok', messages },
     ] as const;
   const records = traceOf('broadcast', [
     [{ type: 'broadcast', message: 7 }, { type: 'broadcast_ok' }], // n1 is asked at 1 ms, acknowledges at 2 ms.
-    read([]), // This read goes to n2 at 3 ms.
+    read(empty), // This read goes to n2 at 3 ms.
     read([7]),
-    read([]), // This read starts at 7 ms.
+    read(empty), // This read starts at 7 ms.
     read([7]),
     read([7], { final: true }),
   ]);

@@ -113,16 +113,18 @@ const isObjectOf = (value: unknown, isItem: (item: unknown) => boolean): boolean
 
 const isInteger = (value: unknown): boolean => exactIntegerOf(value) !== null;
 
+/** Null is an empty list: Go encodes one like that, and Maelstrom accepts it. It accepts no null for an object. */
+const isList = (value: unknown): value is readonly unknown[] | null => value === null || Array.isArray(value);
+
 const matchesForm = {
   anything: (value) => value !== undefined,
-  'a list': Array.isArray,
+  'a list': isList,
   'a whole number': isInteger,
   'a list of [offset, message] pairs for each key': (value) =>
     isObjectOf(
       value,
       (list) =>
-        list === null || // Go encodes an empty list as null.
-        (Array.isArray(list) && list.every((each) => Array.isArray(each) && each.length === 2 && isInteger(each[0]))),
+        isList(list) && (list ?? []).every((each) => Array.isArray(each) && each.length === 2 && isInteger(each[0])),
     ),
   'an object that maps each key to an offset (a whole number)': (value) => isObjectOf(value, isInteger),
   'each requested operation with its result. If a read of key 1 finds the value 5, return ["r",1,5]': (
@@ -132,7 +134,7 @@ const matchesForm = {
   'each requested operation with its result. If a read of key 1 finds the list [5,6], return ["r",1,[5,6]]': (
     value,
     { txn },
-  ) => matchesTransaction(value, txn, (found) => found === null || Array.isArray(found)),
+  ) => matchesTransaction(value, txn, isList),
 } satisfies { readonly [form: string]: (value: unknown, request: MessageBody) => boolean };
 
 /**
@@ -140,10 +142,10 @@ const matchesForm = {
  * the requested value. Each read must have a result that `isResult` accepts.
  */
 const matchesTransaction = (answer: unknown, asked: unknown, isResult: (found: unknown) => boolean): boolean =>
-  Array.isArray(answer) &&
+  isList(answer) &&
   Array.isArray(asked) &&
-  answer.length === asked.length &&
-  answer.every((each, place) => {
+  (answer ?? []).length === asked.length &&
+  (answer ?? []).every((each, place) => {
     const [kind, key, value] = asked[place] as readonly unknown[];
     if (!Array.isArray(each) || each[0] !== kind || canonicalJson(each[1]) !== canonicalJson(key)) return false;
     return kind === 'r' ? isResult(each[2] ?? null) : canonicalJson(each[2]) === canonicalJson(value);

@@ -144,7 +144,8 @@ export class RunCostFold {
     if (type === 'error') return;
     if (added !== undefined)
       this.spreading.set(JSON.stringify(added), { acknowledgedAtMs: atMs, lackedAtMs: atMs, shownBy: new Set() });
-    else if (Array.isArray(values)) this.#read(askedNode, askedAtMs, values, settings.nodes.length);
+    else if (values === null || Array.isArray(values))
+      this.#read(askedNode, askedAtMs, values ?? [], settings.nodes.length);
   }
 
   #read(node: NodeId, askedAtMs: number, values: readonly unknown[], nodeCount: number): void {

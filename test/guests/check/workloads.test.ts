@@ -274,3 +274,41 @@ test('a run that is cut off during its final reads has lost nothing', () => {
   for (const record of traceOf('g-set', exchanges).slice(0, -1)) judge.fold(record);
   expect(judge.finish().verdict).toMatchObject({ state: 'unknown', violations: [] });
 });
+
+describe('null in an answer', () => {
+  const poll = { type: 'poll', offsets: { k: 0 } };
+  const readList = { type: 'txn', txn: [['r', 1, null]] };
+
+  test.each<[HostedWorkloadName, object, object]>([
+    ['broadcast', { type: 'read' }, ok('read', { messages: null })],
+    ['g-set', { type: 'read' }, ok('read', { value: null })],
+    ['kafka', poll, ok('poll', { msgs: { k: null } })],
+    ['txn-list-append', readList, ok('txn', { txn: [['r', 1, null]] })],
+    ['txn-list-append', { type: 'txn', txn: [] }, ok('txn', { txn: null })],
+    ['txn-rw-register', { type: 'txn', txn: [] }, ok('txn', { txn: null })],
+  ])('%s: is an empty list in the answer to %j', (workload, request, answer) => {
+    expect(verdictOf(workload, [[request, answer]]).said).toEqual([]);
+  });
+
+  test.each<[HostedWorkloadName, object, object]>([
+    ['broadcast', { type: 'read' }, ok('read')],
+    ['g-set', { type: 'read' }, ok('read', { value: {} })],
+    ['g-counter', { type: 'read' }, ok('read', { value: null })],
+    ['kafka', poll, ok('poll', { msgs: null })],
+    ['kafka', poll, ok('poll', { msgs: { k: [null] } })],
+    ['kafka', { type: 'list_committed_offsets', keys: ['k'] }, ok('list_committed_offsets', { offsets: null })],
+    ['txn-list-append', readList, ok('txn', { txn: null })],
+    ['txn-rw-register', { type: 'txn', txn: [] }, ok('txn')],
+  ])('%s: does not make the answer to %j right if it is %j', (workload, request, answer) => {
+    expect(verdictOf(workload, [[request, answer]]).said).toEqual([expect.stringMatching(/^well-formed: /)]);
+  });
+
+  test.each<[HostedWorkloadName, Exchange, string]>([
+    ['broadcast', [{ type: 'broadcast', message: 5 }, ok('broadcast')], 'messages'],
+    ['g-set', [{ type: 'add', element: 5 }, ok('add')], 'value'],
+  ])('%s: loses the data in a final read, as an empty list does', (workload, write, field) => {
+    const verdict = verdictOf(workload, [write, ...final({ [field]: null })]);
+    expect(verdict).toEqual(verdictOf(workload, [write, ...final({ [field]: [] })]));
+    expect(verdict.said[0]).toMatch(/^nothing-lost: /);
+  });
+});
