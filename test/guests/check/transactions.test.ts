@@ -17,7 +17,10 @@ type Transaction = {
   readonly answeredAt: number;
 };
 
-function violationsOf(history: readonly Transaction[], consistencyModel: ConsistencyModel, hasLists: boolean) {
+const violationsOf = (history: readonly Transaction[], consistencyModel: ConsistencyModel, hasLists: boolean) =>
+  findingsOf(history, consistencyModel, hasLists).violations;
+
+function findingsOf(history: readonly Transaction[], consistencyModel: ConsistencyModel, hasLists: boolean) {
   const [clients, nodes] = [history.map((_, place) => (place + 1) as NodeId), [0 as NodeId]];
   const names = ['n0', ...clients.map((client) => `c${client}`)];
   const workload = hasLists ? 'txn-list-append' : 'txn-rw-register';
@@ -51,7 +54,7 @@ function violationsOf(history: readonly Transaction[], consistencyModel: Consist
   });
   for (const { act } of events.sort((a, b) => a.at - b.at)) act();
   checker.finish();
-  return violations.violations;
+  return violations;
 }
 
 /** Returns whether some order of the transactions explains the history. Unanswered ones may be left out. */
@@ -371,6 +374,108 @@ test.each<[string, (second: number) => readonly Transaction[]]>([
 test('a value that is written twice excuses nothing on another key', () => {
   const history = inTurn(['done', put(x, 1), put(x, 1)], ['failed', put(y, 1)], ['done', get(y, 1)]);
   expect(violationsOf(history, 'read-committed', false)).toMatchObject([{ property: 'read-committed' }]);
+});
+
+describe.each(consistencyModels)('%s, with a value that is written twice', (model) => {
+  test.each<[string, readonly Transaction[]]>([
+    ['a list that has it twice', inTurn(['done', add(x, 5)], ['done', add(x, 5)], ['done', list(x, 5, 5)])],
+    ['two appends of one transaction', inTurn(['done', add(x, 5), add(x, 5), list(x, 5, 5)])],
+    ['an unanswered append', inTurn(['open', add(x, 5)], ['done', add(x, 5)], ['done', list(x, 5, 5)])],
+    [
+      'a retry of the second append',
+      inTurn(['done', add(x, 5)], ['failed', add(x, 5)], ['done', add(x, 5)], ['done', list(x, 5, 5)]),
+    ],
+    [
+      'two updates that both read it',
+      inTurn(['done', put(x, 5)], ['done', get(x, 5), put(x, 5)], ['done', get(x, 5), put(x, 6)]),
+    ],
+    [
+      'null, which a register also has at first',
+      inTurn(['done', get(x, null), ['w', x, null]], ['done', get(x, null), put(x, 6)]),
+    ],
+  ])('the key is unknown after %s', (_, history) => {
+    const { violations, unknownReasons } = findingsOf(history, model, hasListsIn(history));
+    expect(violations).toEqual([]);
+    expect(unknownReasons).toEqual([expect.stringMatching(/^key 1 could not be checked/)]);
+  });
+
+  test.each<[string, Planned[]]>([
+    ['it three times', [['done', list(x, 5, 5, 5)]]],
+    [
+      'it three times, after a refused third append',
+      [
+        ['failed', add(x, 5)],
+        ['done', list(x, 5, 5, 5)],
+      ],
+    ],
+    [
+      'it three times, before a third append',
+      [
+        ['done', list(x, 5, 5, 5)],
+        ['done', add(x, 5)],
+      ],
+    ],
+    [
+      'another value twice',
+      [
+        ['done', add(x, 6)],
+        ['done', list(x, 5, 5, 6, 6)],
+      ],
+    ],
+    ['a value that nobody wrote', [['done', list(x, 5, 5, 7)]]],
+  ])('no list may have %s', (_, rest) => {
+    const history = inTurn(['done', add(x, 5)], ['done', add(x, 5)], ...rest);
+    expect(violationsOf(history, model, true)).toMatchObject([{ property: 'nothing-invented' }]);
+  });
+
+  test('only a dirty read may see the second append before its refusal', () => {
+    const history = atOnce(['done', add(x, 5)], ['failed', add(x, 5)], ['done', list(x, 5, 5)]);
+    expect(violationsOf(history, model, true)).toHaveLength(model === 'read-uncommitted' ? 0 : 1);
+  });
+
+  test.each([true, false])('a serial store is never accused (lists: %s)', (hasLists) => {
+    const random = seededRandom(testSeed(12));
+    for (let round = 0; round < 300; round++) {
+      const history = serialHistory(random, hasLists);
+      expect(violationsOf(history, model, hasLists), JSON.stringify(history)).toEqual([]);
+    }
+  });
+});
+
+/**
+ * What a correct store answers if clients choose among few values. Each transaction takes effect at some moment between
+ * its call and its answer, unless it is refused. An unanswered one may or may not.
+ */
+function serialHistory(random: Random, hasLists: boolean): readonly Transaction[] {
+  const count = random.between(2, 8);
+  const keyMax = random.between(0, 2);
+  const valueMax = random.between(1, 6);
+  let state: State = new Map();
+  return Array.from({ length: count }, (_, place): Transaction => {
+    let own = state;
+    const steps = Array.from({ length: random.between(1, 4) }, (): Step => {
+      const key = random.between(0, keyMax);
+      const values = own.get(key) ?? [];
+      if (random.between(0, 1) === 0) return ['r', key, hasLists ? values : (values.at(-1) ?? null)];
+      const step: Step = [hasLists ? 'append' : 'w', key, random.between(1, valueMax)];
+      own = run([step], own, hasLists);
+      return step;
+    });
+    const outcome = (['failed', 'open'] as const)[random.between(0, 5)] ?? 'done';
+    if (outcome === 'done' || (outcome === 'open' && random.between(0, 1) === 0)) state = own;
+    // Adding `place` keeps all moments different.
+    const momentAt = (turn: number): number => turn * count + place;
+    const calledAt = momentAt(2 * (count + place - random.between(0, 2)));
+    const answeredAt = momentAt(2 * (count + place + random.between(0, 2)) + 1);
+    return { steps, outcome, calledAt, answeredAt };
+  });
+}
+
+test('a lost update is found beside a key that got a value twice', () => {
+  const update = (value: number): Planned => ['done', put(x, 5), get(y, null), put(y, value)];
+  expect(violationsOf(atOnce(update(1), update(2)), 'snapshot-isolation', false)).toMatchObject([
+    { property: 'snapshot-isolation' },
+  ]);
 });
 
 describe.each([
