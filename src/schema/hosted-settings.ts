@@ -36,6 +36,15 @@ export type HostedSettings = HostedLayout & {
   readonly consistencyModel?: ConsistencyModel;
 };
 
+/**
+ * Says why the checker could not judge a request that a user wrote, as a sentence without a full stop. Returns null for
+ * any other request.
+ */
+export function uncheckableRequestReason(workload: string, request: MessageBody): string | null {
+  const mayCreate = workload === 'lin-kv' && request.type === 'cas' && Boolean(request.create_if_not_exists);
+  return mayCreate ? 'only a service takes "create_if_not_exists"; a client creates a key with "write"' : null;
+}
+
 /** This cast is safe: the workload and the consistency model were validated when they were parsed. */
 export const asHostedSettings = (layout: HostedLayout): HostedSettings => layout as HostedSettings;
 

@@ -3,7 +3,7 @@
  * failing schedule is saved as text, like a scenario file, with the programs' reactions below each command.
  */
 import { parseExactJson, stringifyExactJson } from '../../schema/exact-json.js';
-import type { MessageBody } from '../../schema/hosted-settings.js';
+import { type MessageBody, uncheckableRequestReason } from '../../schema/hosted-settings.js';
 import { requestRejected } from '../../schema/session.js';
 import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
 import { parseProcessCommand } from '../../faults/grammar/process-command.js';
@@ -120,10 +120,12 @@ const isMeantAsStep = (line: string): boolean =>
 const parseFault = (line: string) =>
   parseProcessCommand(line.split(/\s+/), ['kill', 'restart'], '"paxos-tui hunt" can only kill and restart nodes');
 
-function parseCommand(line: string, { nodeCount }: HuntSetting): ParseResult<HuntCommand> {
+function parseCommand(line: string, { workload, nodeCount }: HuntSetting): ParseResult<HuntCommand> {
   const fault = parseFault(line);
   if (fault === null)
-    return parseOtherCommand(line) ?? requestRejected(`"${line}" is not a valid step; the steps are ${stepForms}`);
+    return (
+      parseOtherCommand(line, workload) ?? requestRejected(`"${line}" is not a valid step; the steps are ${stepForms}`)
+    );
   if (!fault.ok) return fault;
   const { action, name } = fault.value;
   return Array.from({ length: nodeCount }, (_, id) => `n${id}`).includes(name)
@@ -131,7 +133,7 @@ function parseCommand(line: string, { nodeCount }: HuntSetting): ParseResult<Hun
     : requestRejected(`there is no node ${name}; the nodes are n0 to n${nodeCount - 1}`);
 }
 
-function parseOtherCommand(line: string): ParseResult<HuntCommand> | null {
+function parseOtherCommand(line: string, workload: string): ParseResult<HuntCommand> | null {
   const [, type = '', rest = ''] = /^(\S+)\s*(.*)$/.exec(line) ?? [];
   if (type === 'wait' || type === 'read-all') return rest === '' ? parsedValue({ type }) : null;
   const [, from, to, words = ''] = /^([\w-]+?) ?-> ?([\w-]+)\s*(.*)$/.exec(rest) ?? [];
@@ -140,7 +142,10 @@ function parseOtherCommand(line: string): ParseResult<HuntCommand> | null {
   if (type === 'drop') return parsedValue({ type: 'lose', from, to, words });
   if (type !== 'ask') return null;
   const body = parseBody(words);
-  if (body !== null) return parsedValue({ type, client: from, node: to, body });
+  if (body !== null) {
+    const reason = uncheckableRequestReason(workload, body);
+    return reason === null ? parsedValue({ type, client: from, node: to, body }) : requestRejected(reason);
+  }
   if (oddQuoteReason(words) === null) return null;
   return requestRejected(
     `expected a request in JSON, found ${words}; use only straight double quotes, as in {"type":"read","key":1}`,

@@ -3,7 +3,7 @@
  * {"type": "write", "key": 3, "value": "hello"}.
  */
 import { requestRejected } from '../../schema/session.js';
-import type { HostedSettings } from '../../schema/hosted-settings.js';
+import { type HostedSettings, uncheckableRequestReason } from '../../schema/hosted-settings.js';
 import { didYouMean } from '../../views/words/nearest.js';
 
 /** The fields of each request, in the order in which the user enters them. */
@@ -59,8 +59,11 @@ type ParsedRequest =
 export function parseRequest(workload: HostedSettings['workload'], text: string): ParsedRequest {
   const typed = parseJsonOrText(text);
   if (typeof typed === 'object' && typed !== null && !Array.isArray(typed)) {
-    if ('type' in typed && typeof typed.type === 'string') return { ok: true, body: { ...typed } };
-    return requestRejected('A request in JSON needs a "type" field, as in {"type": "read"}.');
+    if (!('type' in typed) || typeof typed.type !== 'string')
+      return requestRejected('A request in JSON needs a "type" field, as in {"type": "read"}.');
+    const body = { ...typed };
+    const reason = uncheckableRequestReason(workload, body);
+    return reason === null ? { ok: true, body } : requestRejected(`The request was not sent: ${reason}.`);
   }
   const forms =
     requestSyntax(workload)

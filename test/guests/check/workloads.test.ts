@@ -312,3 +312,21 @@ describe('null in an answer', () => {
     expect(verdict.said[0]).toMatch(/^nothing-lost: /);
   });
 });
+
+describe('a recorded cas that may create its key', () => {
+  const create: Exchange = [{ type: 'cas', key: 1, from: 0, to: 4, create_if_not_exists: true }, ok('cas')];
+  const read = (key: number, value: number): Exchange => [{ type: 'read', key }, ok('read', { value })];
+
+  test('makes the key unknown', () => {
+    expect(verdictOf('lin-kv', [create, read(1, 4)])).toEqual({
+      state: 'unknown',
+      said: [],
+      unknown: [expect.stringMatching(/^key 1 could not be checked, .*create_if_not_exists/)],
+    });
+  });
+
+  test('excuses nothing before it, and nothing on another key', () => {
+    expect(verdictOf('lin-kv', [read(1, 4), create]).state).toBe('violated');
+    expect(verdictOf('lin-kv', [create, read(2, 4)]).state).toBe('violated');
+  });
+});

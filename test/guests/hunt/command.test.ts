@@ -31,6 +31,7 @@ test.each([
   [`${start}ask c1->n0 {'type':'read'}`, 2, /found \{'type':'read'\}; use only straight double quotes/],
   [`${start}ask c1->n0 {“type”:“read”}`, 2, /use only straight double quotes/],
   [`${start}ask c1->n0 '{"type":"read"}'`, 2, /use only straight double quotes/],
+  ['cluster nodes=1 workload=lin-kv\nask c1->n0 {"type":"cas","create_if_not_exists":true}', 2, /^only a service/],
   [`${answer}kill n7`, 5, 'there is no node n7'],
   [`${answer}pause n0`, 5, 'can only kill and restart nodes'],
   [`${answer}ask c1->n0 {"type":`, 5, 'is not a valid step'],
