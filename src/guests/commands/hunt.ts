@@ -236,6 +236,7 @@ async function repeat(
   const left = schedule.commands.length - result.played.length;
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);
+  for (const notice of schedule.notices) printNotice(notice);
   const problems = unknownNameProblems(schedule, plan);
   for (const problem of new Set(problems)) printNotice(`${own.replay}: a step was skipped, since ${problem}`);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);

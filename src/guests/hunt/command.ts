@@ -8,6 +8,7 @@ import { requestRejected } from '../../schema/session.js';
 import { parsedValue, type ParseResult } from '../../faults/grammar/fault-grammar.js';
 import { parseProcessCommand } from '../../faults/grammar/process-command.js';
 import { oddQuoteReason, printable } from '../../views/words/printable.js';
+import { serviceNames } from '../clients/services.js';
 
 export type HuntCommand =
   /** A client sends a request, which arrives immediately. */
@@ -71,23 +72,59 @@ export function formatSchedule(
   return `${comment}${blocks.map((lines) => lines.map(printable).join('\n')).join('\n\n')}\n`;
 }
 
+/** A line below `----` that is neither a step nor recorded output. The user has probably meant it as a step. */
+export type IgnoredLine = { readonly line: number; readonly text: string };
+
 export type ParsedSchedule =
-  | { readonly ok: true; readonly setting: HuntSetting; readonly commands: readonly HuntCommand[] }
+  | {
+      readonly ok: true;
+      readonly setting: HuntSetting;
+      readonly commands: readonly HuntCommand[];
+      readonly ignoredLines: readonly IgnoredLine[];
+    }
   | { readonly ok: false; readonly line: number; readonly reason: string };
 
 const stepForms =
   '"ask CLIENT->NODE JSON", "deliver FROM->TO", "lose FROM->TO", "kill NODE", "restart NODE", "wait" and "read-all"';
 
+/** Begins each line of a verdict that says what was not checked. */
+export const unjudgedLabel = 'not judged: ';
+
+const sender = `(?:n\\d+|${serviceNames.join('|')})`;
+const receiver = `(?:c\\d+|${sender})`;
+
+/** The forms of recorded output, by its place in the file. A verdict's wording differs between releases. */
+const outputForms = {
+  /** Below a step: "n0 -> n1, c1 WORDS", "n0 prints WORDS" or "(nothing)". */
+  answer: new RegExp(`^\\s*(?:${sender} -> ${receiver}(?:, ${receiver})*(?: |$)|n\\d+ prints |\\(nothing\\)$)`),
+  /** The first line of a verdict is a sentence. It has a colon if it reports a violation. */
+  verdict: /^\s*[a-z][\w-]* \S+ \S/,
+  /** Below a violation: indented sentences. */
+  evidence: /^\s{2,}[a-z]\S* \S/i,
+  /** Below any other verdict. */
+  unjudged: new RegExp(`^\\s*${unjudgedLabel}`),
+};
+
 /** Parses the commands of a schedule. Skips comments, and the recorded output from a `----` line to a blank one. */
 export function parseSchedule(text: string): ParsedSchedule {
   let setting: HuntSetting | null = null;
   const commands: HuntCommand[] = [];
-  let isAnswer = false;
-  const lines = text.split('\n').map((line) => line.trim());
-  for (const [index, line] of lines.entries()) {
-    if (line === '') isAnswer = false;
-    else if (line === '----') isAnswer = true;
-    if (line === '' || line.startsWith('#') || line === 'verdict' || (isAnswer && !isMeantAsStep(line))) continue;
+  const ignoredLines: IgnoredLine[] = [];
+  let isBelowVerdict = false;
+  /** The output that may stand here. Null where only a command may. */
+  let place: keyof typeof outputForms | null = null;
+  for (const [index, indented] of text.split('\n').entries()) {
+    const line = indented.trim();
+    if (line === '') place = null;
+    else if (line === 'verdict') isBelowVerdict = true;
+    else if (line === '----') place = isBelowVerdict ? 'verdict' : 'answer';
+    if (line === '' || line === 'verdict' || line === '----' || line.startsWith('#')) continue;
+    if (place !== null && !isMeantAsStep(line)) {
+      if (!outputForms[place].test(indented.trimEnd())) ignoredLines.push({ line: index + 1, text: line });
+      else if (place === 'verdict') place = line.includes(': ') ? 'evidence' : 'unjudged';
+      continue;
+    }
+    isBelowVerdict = false;
     if (setting === null) {
       const [, count, workload] = /^cluster nodes=(\d{1,3}) workload=([\w-]+)$/.exec(line) ?? [];
       if (count === undefined || workload === undefined)
@@ -104,7 +141,7 @@ export function parseSchedule(text: string): ParsedSchedule {
     commands.push(command.value);
   }
   if (setting === null) return { ok: false, line: 1, reason: 'the file has no commands' };
-  return { ok: true, setting, commands };
+  return { ok: true, setting, commands, ignoredLines };
 }
 
 /**

@@ -2,13 +2,25 @@
 import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
 import { type HostedRunPlan, presetOfPlan } from '../session/plan.js';
+import { limitTextLength, lineCharactersMax } from '../../views/words/printable.js';
 import { formatList } from '../../views/words/words.js';
-import { formatHuntCommand, formatSchedule, type HuntCommand, parseSchedule } from './command.js';
+import {
+  formatHuntCommand,
+  formatSchedule,
+  type HuntCommand,
+  type IgnoredLine,
+  parseSchedule,
+  unjudgedLabel,
+} from './command.js';
 import type { PlayedSchedule } from './hunt.js';
 
 type ScheduleSetting = { readonly workload: HostedWorkloadName; readonly nodeCount: number };
 
-export type ReadSchedule = ScheduleSetting & { readonly commands: readonly HuntCommand[] };
+export type ReadSchedule = ScheduleSetting & {
+  readonly commands: readonly HuntCommand[];
+  /** A sentence for each line that was ignored. */
+  readonly notices: readonly string[];
+};
 
 /** Parses the file of a schedule. If the file is not valid, returns the reason as a sentence. */
 export function readSchedule(file: string): ReadSchedule | string {
@@ -16,14 +28,18 @@ export function readSchedule(file: string): ReadSchedule | string {
   if (!read.ok) return `--replay ${file}: ${read.reason}`;
   const parsed = parseSchedule(read.text);
   if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
-  const { setting, commands } = parsed;
+  const { setting, commands, ignoredLines } = parsed;
   if (setting.nodeCount < 1 || setting.nodeCount > nodeCountMax)
     return `${file}: a cluster has 1 to ${nodeCountMax} nodes, but the line "cluster" asks for ${setting.nodeCount}`;
   const workload = hostedWorkloads.find((each) => each === setting.workload);
   return workload === undefined
     ? `${file}: there is no workload "${setting.workload}"; the workloads are ${hostedWorkloads.join(', ')}`
-    : { ...setting, workload, commands };
+    : { ...setting, workload, commands, notices: ignoredLines.map((each) => ignoredLineNotice(file, each)) };
 }
+
+const ignoredLineNotice = (file: string, { line, text }: IgnoredLine): string =>
+  `${file}:${line}: "${limitTextLength(text, lineCharactersMax)}" is not a valid step, so it was ignored; ` +
+  'correct it, or begin it with # to make it a comment';
 
 /** Returns a sentence for each step that names a client or node which the cluster lacks. No program can change that. */
 export function unknownNameProblems({ commands }: ReadSchedule, plan: HostedRunPlan): readonly string[] {
@@ -45,12 +61,12 @@ export function unknownNameProblems({ commands }: ReadSchedule, plan: HostedRunP
 export function scheduleText(
   about: readonly string[],
   setting: ScheduleSetting,
-  { played, failure, unjudged }: PlayedSchedule,
+  { played, failure, unjudged }: Pick<PlayedSchedule, 'played' | 'failure' | 'unjudged'>,
 ): string {
   const open =
     unjudged.length === 0
       ? ['all properties hold so far']
-      : ['no property is violated so far', ...unjudged.map((reason) => `not judged: ${reason}`)];
+      : ['no property is violated so far', ...unjudged.map((reason) => `${unjudgedLabel}${reason}`)];
   const verdict =
     failure === null
       ? open

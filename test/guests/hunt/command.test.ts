@@ -1,6 +1,8 @@
 /** The text format of `hunt` schedules. A written schedule parses back, and a parse error names its line. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { formatSchedule, type HuntCommand, parseSchedule } from '../../../src/guests/hunt/command.js';
+import { scheduleText } from '../../../src/guests/hunt/schedule-file.js';
 
 const setting = { workload: 'consensus', nodeCount: 3 };
 const start = 'cluster nodes=3 workload=consensus\n';
@@ -19,7 +21,7 @@ test('a formatted schedule parses to the same commands, ignoring the answers', (
   const played = commands.map((command) => ({ command, answer: ['n1 -> n0 promise', '(nothing)'] }));
   const text = formatSchedule(['agreement is violated.'], setting, played, ['agreement is violated']);
   expect(text).toMatch(/^# agreement is violated\.\ncluster nodes=3 workload=consensus\n\nask c1->n0 \{/);
-  expect(parseSchedule(text)).toEqual({ ok: true, setting, commands });
+  expect(parseSchedule(text)).toEqual({ ok: true, setting, commands, ignoredLines: [] });
 });
 
 test.each([
@@ -70,5 +72,77 @@ test('nothing that a program says or does is read as a step', () => {
   const said = ['n0 -> n1 kill n0', 'n0 prints the line "wait", which is not valid', 'n0 -> c1 x\nkill n0'];
   const crash = 'crash is violated: n0 ended with code 1\nwait';
   const text = formatSchedule([crash], setting, [{ command: { type: 'wait' }, answer: said }], [crash, '  c1 asks n0']);
-  expect(parseSchedule(text)).toEqual({ ok: true, setting, commands: [{ type: 'wait' }] });
+  expect(parseSchedule(text)).toEqual({ ok: true, setting, commands: [{ type: 'wait' }], ignoredLines: [] });
+});
+
+const violated = `${answer}\nverdict\n----\nagreement is violated: n0 decided 0, and later 1\n  n0 answered 0 to c1\n`;
+const holding = `${answer}\nverdict\n----\nall properties hold so far\n`;
+
+test.each([
+  '- kill n0',
+  '  - kill n0',
+  '1. kill n0',
+  '> kill n0',
+  '`kill n0`',
+  '(kill n0)',
+  '// kill n0',
+  'wiat',
+  '  wiat',
+  'read all',
+  'then kill n0',
+  'todo later: kill n0',
+  'n0->n1 prepare',
+  'c1 -> n0 {"type":"read"}',
+  'cluster nodes=5 workload=echo',
+])('"%s" below an answer or a verdict is noted with its line', (line) => {
+  for (const before of [answer, violated, holding]) {
+    expect(parseSchedule(`${before}${line}\n# kill n0\n`), before).toMatchObject({
+      commands: [{ type: 'wait' }],
+      ignoredLines: [{ line: before.split('\n').length, text: line.trim() }],
+    });
+  }
+});
+
+test.each([
+  ['a verdict below a step', `${answer}all properties hold so far`, 5],
+  ['evidence below a step', `${answer}  n0 answered 0 to c1`, 5],
+  ['evidence without a violation', `${holding}  then kill n0`, 9],
+  ['a message below a verdict', `${violated}n0 -> n1 prepare`, 10],
+  ['a line before the verdict', `${answer}\nverdict\n----\n- kill n0\nall properties hold so far`, 8],
+])('%s is out of place', (_, text, line) => {
+  expect(parseSchedule(text)).toMatchObject({ ignoredLines: [{ line }] });
+});
+
+test.each([
+  { failure: null, unjudged: [] },
+  { failure: null, unjudged: ['key 1 could not be checked', 'no request succeeded'] },
+  {
+    failure: { property: 'well-formed', text: 'x', evidence: ['n0: not JSON', 'T1 begins', 'and got 5'] },
+    unjudged: [],
+  },
+])('no line of a saved schedule is noted: %j', (end) => {
+  const answer = [
+    'n0 -> n1, lin-kv, c2 read key 1',
+    'seq-kv -> n10 read_ok',
+    'n0 -> n1 ',
+    'n0 prints "x"',
+    '(nothing)',
+  ];
+  const played = [{ command: { type: 'wait' as const }, answer }];
+  const saved = scheduleText([], { workload: 'echo', nodeCount: 11 }, { ...end, played });
+  for (const text of [
+    saved,
+    saved.replaceAll('\n', '\r\n'),
+    saved.replace(/^/gm, '    '),
+    `${saved}\nwait\n----\n(nothing)`,
+  ])
+    expect(parseSchedule(text), text).toMatchObject({ ok: true, ignoredLines: [] });
+});
+
+test('no line that an earlier release has saved is noted', () => {
+  const folder = new URL('fixtures/', import.meta.url);
+  const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
+  expect(names).toContain('mixes.txt');
+  for (const name of names)
+    expect(parseSchedule(readFileSync(new URL(name, folder), 'utf8')), name).toMatchObject({ ignoredLines: [] });
 });

@@ -43,3 +43,12 @@ test('a client or node that does not exist is named, and its step is skipped', a
   expect(stderr).toMatch(/skipped 3 of 4 saved steps\n$/);
   expect(code).toBe(0);
 });
+
+test('a line below an answer that is no step is named', async () => {
+  const { code, stderr } = await replay([...additions.slice(0, 1), '----', 'n0 -> c1 add_ok', '- kill n0']);
+  expect(stderr.match(/schedule\.txt:.*/g)).toEqual([
+    'schedule.txt:5: "- kill n0" is not a valid step, so it was ignored; ' +
+      'correct it, or begin it with # to make it a comment',
+  ]);
+  expect(code).toBe(0);
+});
