@@ -41,6 +41,10 @@ export type HostedSettings = HostedLayout & {
  * any other request.
  */
 export function uncheckableRequestReason(workload: string, request: MessageBody): string | null {
+  if (workload.startsWith('txn') && request.type === 'txn') {
+    const isValid = Array.isArray(request.txn) && request.txn.every(Array.isArray);
+    return isValid ? null : '"txn" must be a list of operations, each of them a list, as in [["r",1,null]]';
+  }
   const mayCreate = workload === 'lin-kv' && request.type === 'cas' && Boolean(request.create_if_not_exists);
   return mayCreate ? 'only a service takes "create_if_not_exists"; a client creates a key with "write"' : null;
 }

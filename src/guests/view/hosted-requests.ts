@@ -3,7 +3,7 @@
  * {"type": "write", "key": 3, "value": "hello"}.
  */
 import { requestRejected } from '../../schema/session.js';
-import { type HostedSettings, uncheckableRequestReason } from '../../schema/hosted-settings.js';
+import { type HostedSettings, type MessageBody, uncheckableRequestReason } from '../../schema/hosted-settings.js';
 import { didYouMean } from '../../views/words/nearest.js';
 
 /** The fields of each request, in the order in which the user enters them. */
@@ -61,9 +61,7 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
   if (typeof typed === 'object' && typed !== null && !Array.isArray(typed)) {
     if (!('type' in typed) || typeof typed.type !== 'string')
       return requestRejected('A request in JSON needs a "type" field, as in {"type": "read"}.');
-    const body = { ...typed };
-    const reason = uncheckableRequestReason(workload, body);
-    return reason === null ? { ok: true, body } : requestRejected(`The request was not sent: ${reason}.`);
+    return checkedRequest(workload, { ...typed });
   }
   const forms =
     requestSyntax(workload)
@@ -88,10 +86,13 @@ export function parseRequest(workload: HostedSettings['workload'], text: string)
       `Write the request like this: ${[type, ...names.map((name) => name.toUpperCase())].join(' ')}.`,
     );
   }
-  return {
-    ok: true,
-    body: { type, ...Object.fromEntries(names.map((name, place) => [name, parseJsonOrText(values[place] ?? '')])) },
-  };
+  const fields = Object.fromEntries(names.map((name, place) => [name, parseJsonOrText(values[place] ?? '')]));
+  return checkedRequest(workload, { type, ...fields });
+}
+
+function checkedRequest(workload: HostedSettings['workload'], body: MessageBody): ParsedRequest {
+  const reason = uncheckableRequestReason(workload, body);
+  return reason === null ? { ok: true, body } : requestRejected(`The request was not sent: ${reason}.`);
 }
 
 /** Parses JSON. Invalid JSON is returned as text. */

@@ -34,6 +34,7 @@ test.each([
   [`${start}ask c1->n0 {“type”:“read”}`, 2, /use only straight double quotes/],
   [`${start}ask c1->n0 '{"type":"read"}'`, 2, /use only straight double quotes/],
   ['cluster nodes=1 workload=lin-kv\nask c1->n0 {"type":"cas","create_if_not_exists":true}', 2, /^only a service/],
+  ['cluster nodes=1 workload=txn-rw-register\nask c1->n0 {"type":"txn","txn":[5]}', 2, /^"txn" must be a list/],
   [`${answer}kill n7`, 5, 'there is no node n7'],
   [`${answer}pause n0`, 5, 'can only kill and restart nodes'],
   [`${answer}ask c1->n0 {"type":`, 5, 'is not a valid step'],

@@ -9,6 +9,7 @@ test.each<[HostedWorkloadName, string, object]>([
   ['lin-kv', 'read film', { type: 'read', key: 'film' }],
   ['lin-kv', '{"type": "txn", "txn": []}', { type: 'txn', txn: [] }],
   ['lin-kv', '{"type": "cas", "create_if_not_exists": false}', { type: 'cas', create_if_not_exists: false }],
+  ['txn-list-append', 'txn [["r", 1, null]]', { type: 'txn', txn: [['r', 1, null]] }],
   ['unique-ids', ' generate ', { type: 'generate' }],
   ['pn-counter', 'add -3', { type: 'add', delta: -3 }],
 ])('%s: %s', (workload, text, body) => {
@@ -22,6 +23,11 @@ test.each<[HostedWorkloadName, string, string]>([
     'lin-kv',
     '{"type": "cas", "key": 1, "from": 0, "to": 4, "create_if_not_exists": true}',
     'The request was not sent: only a service takes "create_if_not_exists"; a client creates a key with "write".',
+  ],
+  [
+    'txn-list-append',
+    'txn ["r",1,null]',
+    'The request was not sent: "txn" must be a list of operations, each of them a list, as in [["r",1,null]].',
   ],
   ['echo', '', 'The request is empty. Write "echo ECHO".'],
   ['unique-ids', 'generate 5', 'Write the request like this: generate.'],
