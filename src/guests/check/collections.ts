@@ -57,6 +57,10 @@ abstract class FinalReadChecker implements WorkloadChecker {
   /** Checks that each node's data, as read at the end of the run, contains all acknowledged writes. */
   protected abstract findReadProblems(): readonly FinalReadProblem[];
 
+  hasWrongFinalRead(): boolean {
+    return this.findReadProblems().length > 0;
+  }
+
   finish(): void {
     const label = (node: NodeId): string => this.violations.label(node);
     for (const { read, acknowledgedOperation: other, text, refused } of this.findReadProblems()) {

@@ -81,6 +81,10 @@ export class HostedRunChecker {
     return this.violations.unknownReasons;
   }
 
+  hasWrongFinalRead(): boolean {
+    return this.#checker.hasWrongFinalRead?.() === true;
+  }
+
   fold(record: TraceRecord): void {
     if (record.node !== null) this.#checkSequence(record.node, record.sequence);
     if (record.kind === 'step') this.#step(record);

@@ -29,6 +29,8 @@ export type WorkloadChecker = {
   recordAnswer(operation: HostedOperation): void;
   /** Runs the expensive searches for violations. Called a few times a second. */
   judge?(): void;
+  /** Whether `finish` would now report a node's latest final read. */
+  hasWrongFinalRead?(): boolean;
   /** Finishes the checks at the end of the trace. */
   finish?(): void;
   /**

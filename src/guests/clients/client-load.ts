@@ -6,6 +6,8 @@ import type { Random } from '../../faults/random.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { formatList } from '../../views/words/words.js';
 import { type HostedClient, isSyntheticAnswer } from './clients.js';
+import type { FinalReadWatch } from '../check/final-read-watch.js';
+import { finalReadIntervalMs, recoveryTimeoutMs, repeatFinalReads, stableReadsDurationMs } from './final-reads.js';
 import type { HostedRun } from '../programs/hosted-run.js';
 import type { NetworkParticipant } from '../programs/trace-reports.js';
 import type { HostedWorkload } from './workloads.js';
@@ -15,18 +17,11 @@ type ClientLoadOptions = {
   readonly clients: readonly HostedClient[];
   readonly programs: readonly NetworkParticipant[];
   readonly workload: HostedWorkload;
+  readonly watch: FinalReadWatch;
   readonly requestsPerSecond: number;
   readonly random: Random;
   readonly onRequest: () => void;
 };
-
-/** At the end of a run, we read from all nodes until they agree. We give up if no answer has changed for this long. */
-const stableReadsDurationMs = 10_000;
-/** Once the faults have ended, the clients wait this long for the nodes to answer again. */
-const recoveryTimeoutMs = 30_000;
-/** We also give up on the final reads after this total time, even if the answers are still changing. */
-const unstableReadsTimeoutMs = 60_000;
-const finalReadIntervalMs = 500;
 
 export class ClientLoad {
   /** Number of requests that have succeeded so far (got an answer other than an error). */
@@ -114,11 +109,15 @@ export class ClientLoad {
     return answers;
   }
 
-  /** Reads the nodes' state at the end of the run, so that the checker can detect lost writes. */
-  async readFinalState(): Promise<void> {
+  /**
+   * Reads the nodes' state at the end of the run, so that the checker can detect lost writes. Resolves to false if the
+   * reads were ended before their time, although one of them is wrong.
+   */
+  async readFinalState(): Promise<boolean> {
     const { finalRead } = this.#options.workload;
-    if (finalRead === null) await this.#readOnce(await this.#waitForRecovery());
-    else await this.#readUntilStable(finalRead);
+    if (finalRead !== null) return await this.#readUntilStable(finalRead);
+    await this.#readOnce(await this.#waitForRecovery());
+    return true;
   }
 
   /**
@@ -158,39 +157,32 @@ export class ClientLoad {
     }
   }
 
-  /**
-   * Repeats the final read until all nodes give the same answer twice in a row. Gives up in two cases:
-   * - The nodes disagree, and their answers have stopped changing.
-   * - `unstableReadsTimeoutMs` has passed.
-   */
-  async #readUntilStable(request: MessageBody): Promise<void> {
-    const { run } = this.#options;
-    const beganMs = run.loadAdjustedTimeMs();
-    let changedMs = beganMs;
-    let before: readonly string[] = [];
-    for (let round = 0; !run.isClosed; round++) {
-      const answers = await this.requestFromAll(request, true);
-      const texts = answers.map(comparableText);
-      const hasChanged = texts.some((text, place) => text !== before[place]);
-      const isAgreed = new Set(texts).size === 1;
-      if (!hasChanged && isAgreed) return;
-      const nowMs = run.loadAdjustedTimeMs();
-      if (hasChanged) changedMs = nowMs;
-      const limitMs = answers.some(({ type }) => type === 'error') ? recoveryTimeoutMs : stableReadsDurationMs;
-      if (nowMs - changedMs > limitMs || nowMs - beganMs > unstableReadsTimeoutMs) return;
-      // Tell the user once that the nodes disagree. Wait until the second read (round 1), because a disagreement in the
-      // first read often goes away by itself.
-      if (round === 1 && !isAgreed) {
-        const seconds = stableReadsDurationMs / 1_000;
-        run.note(
-          'info',
-          'the nodes give different answers to the final reads. Waiting for the nodes to agree; ' +
-            `the test ends if no answer changes for ${seconds} s`,
-        );
-      }
-      before = texts;
-      await run.sleep(finalReadIntervalMs);
-    }
+  /** Repeats the final read until all nodes give the same right answer twice in a row, or the time for it is up. */
+  #readUntilStable(request: MessageBody): Promise<boolean> {
+    const { run, watch } = this.#options;
+    let roundCount = 0;
+    return repeatFinalReads({
+      watch,
+      nowMs: () => run.loadAdjustedTimeMs(),
+      readEveryNode: async () => {
+        const answers = await this.requestFromAll(request, true);
+        run.journalBuffer.flush();
+        return answers;
+      },
+      waitForNextRound: async ({ isAgreed, hasChanged, hasError, hasWrongRead }) => {
+        const mayRecover = hasError && watch.isConverging && this.fulfilledCount > 0;
+        if (isAgreed && !hasChanged && !hasWrongRead && !mayRecover) return false;
+        // A problem in the first round often goes away by itself, so the user hears only of one in the second.
+        if (++roundCount === 2 && (!isAgreed || hasWrongRead)) {
+          const problem = isAgreed
+            ? 'the final reads lack acknowledged data. Waiting for the nodes to catch up'
+            : 'the nodes give different answers to the final reads. Waiting for the nodes to agree';
+          run.note('info', `${problem}; the test ends if no answer changes for ${stableReadsDurationMs / 1_000} s`);
+        }
+        await run.sleep(finalReadIntervalMs);
+        return !run.isClosed;
+      },
+    });
   }
 }
 
@@ -200,14 +192,3 @@ export class ClientLoad {
  */
 const isServed = (request: MessageBody, answer: MessageBody): boolean =>
   answer.type !== 'error' || (request.type === 'read' && answer.code === 20);
-
-/**
- * Returns a canonical text for comparing answers. It omits message ids, and sorts arrays, since they represent sets.
- */
-export const comparableText = ({ in_reply_to: _, msg_id: __, ...answer }: MessageBody): string =>
-  JSON.stringify(
-    Object.entries(answer).map(([name, value]) => [
-      name,
-      Array.isArray(value) ? value.map((each) => JSON.stringify(each)).sort() : value,
-    ]),
-  );

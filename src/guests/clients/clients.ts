@@ -202,6 +202,11 @@ export class HostedClient {
       this.#finishRequest(wasDelivered ? programExitedAnswer : notRunningAnswer, null);
   }
 
+  /** Stops waiting for the answer to the pending request, whose outcome is then unknown. */
+  giveUp(): void {
+    this.#finishRequest(timeoutAnswer, null);
+  }
+
   /** Closes the client. A pending request stays unanswered in the trace. */
   close(): void {
     if (this.#pending !== null) clearTimeout(this.#pending.timer);
@@ -226,7 +231,7 @@ export class HostedClient {
     const isAlone = messageCountOf(asked.target) === asked.messageCountAtSend + 1;
     this.#timedOutMessageId = isAlone ? asked.messageId : 0;
     onTimeout(asked.target, asked.isOneRequestBehind);
-    this.#finishRequest(timeoutAnswer, null);
+    this.giveUp();
   }
 
   #finishRequest(answer: MessageBody, reply: HostedEnvelope | null): void {

@@ -1,6 +1,5 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
 import { writeFileSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import {
   type FailedSchedule,
   type HostedRunPlan,
@@ -141,15 +140,23 @@ async function search(
   const failed = searched.length === 0 && habits.failed !== null ? [habits.failed] : searched;
   const shorteningLimitS = Math.max(shorteningLimitMinS, own.timeLimit);
   let shrunk: FailedSchedule | null = null;
+  let isLate = false;
   if (typeof failed !== 'string' && failed.length > 0) {
     let replays = 0;
-    const shrinking = hunt.shrink(failed, () => {
-      const { failure, played = [] } = hunt.shortest ?? {};
-      const state = `${formatQuantity(played.length, 'step')} (attempt ${++replays})`;
-      progress.show(() => `${failure?.property} is violated; shortest failing run so far: ${state}`);
+    let fewestSteps = Number.POSITIVE_INFINITY;
+    const untilMs = performance.now() + shorteningLimitS * 1_000;
+    const shrinking = hunt.shrink(failed, {
+      isOver: () => {
+        isLate ||= performance.now() > untilMs;
+        return isLate;
+      },
+      onReplay: ({ failure, played }) => {
+        fewestSteps = Math.min(fewestSteps, played.length);
+        const state = `${formatQuantity(fewestSteps, 'step')} (attempt ${++replays})`;
+        progress.show(() => `${failure.property} is violated; shortest failing run so far: ${state}`);
+      },
     });
-    const late = delay(Math.min(shorteningLimitS * 1_000, 2 ** 31 - 1), null, { ref: false });
-    shrunk = await Promise.race([shrinking, late, firstSignal.then(() => null)]);
+    shrunk = await Promise.race([shrinking, firstSignal.then(() => null)]);
   }
   progress.clear();
   const signal = receivedSignal();
@@ -158,7 +165,7 @@ async function search(
   if (shortest !== null) {
     const code = reportFailure(shortest, own, options, seed, scheduleCount);
     const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
-    if (shrunk === null)
+    if (shrunk === null || isLate)
       printNotice(
         `the failing run may still contain needless steps: the search for a shorter run stopped ${when}\n${tried}`,
       );
@@ -221,6 +228,10 @@ function reportFailure(
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
   printNotice(`the failing run is saved in ${file}; to repeat it, run: ${command}`);
+  if (!shortest.isReplayed)
+    printNotice('this failure happened, but a replay may not repeat it: it depends on timers or random numbers');
+  if (shortest.played.some(({ command: { type } }) => type === 'kill'))
+    printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
   return keepRecording(shortest, options, exitCodes.propertyViolated);
 }
 
@@ -232,7 +243,7 @@ async function repeat(
   schedule: ReadSchedule,
   plan: HostedRunPlan,
 ): Promise<number> {
-  const result = await hunt.replay(schedule.commands.map((command) => ({ command })));
+  const result = await hunt.replay(schedule.commands);
   const left = schedule.commands.length - result.played.length;
   const text = scheduleText([`${own.replay}, repeated with ${own.bin}.`], schedule, result);
   process.stdout.write(options.json === true ? scheduleJson(result, { file: own.replay }) : text);

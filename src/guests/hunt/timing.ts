@@ -14,3 +14,42 @@ export const patienceMsFor = (longestPauseMs: number): number => Math.min(timerM
  * election, an outage that forces a second election, and requests after each.
  */
 export const scheduleMsFor = (longestPauseMs: number): number => Math.max(5_000, 6 * longestPauseMs);
+
+/** What has been seen of the programs' timers. A search keeps one for all its schedules, and a replay has its own. */
+export type Timing = {
+  /** Whether wrong final reads may be given up early. A failure that rests on this is only a suspicion. */
+  readonly mayGuess: boolean;
+  /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
+  patienceMs: number;
+  /**
+   * The longest pause so far, from when all programs were idle until one of them sent a message on its own. It is 0 if
+   * no idle program has sent a message yet.
+   */
+  longestPauseMs: number;
+  /** The longest time that the final reads have taken to become right. */
+  longestSettleMs: number;
+  /** Whether nodes that disagreed have once stayed silent for all of `patienceMs`. */
+  hasWaitedInVain: boolean;
+};
+
+/** Returns the timing of a replay, which knows nothing about the programs yet. */
+export const unknownTiming = (): Timing => ({
+  mayGuess: false,
+  patienceMs: timerMsMax,
+  longestPauseMs: 0,
+  longestSettleMs: 0,
+  hasWaitedInVain: false,
+});
+
+/** Enough for a few rounds of reads, so that a stale read of `seq-kv` raises no suspicion. */
+const guessedSettleMsMin = 50;
+
+/** Returns after how long the final reads are given up, unless their own rule ends them sooner. */
+export const guessedSettleMs = ({ mayGuess, longestSettleMs }: Timing): number =>
+  mayGuess ? Math.max(guessedSettleMsMin, 2 * longestSettleMs) : Number.POSITIVE_INFINITY;
+
+/**
+ * Returns how long to allow for a timer that nobody has seen yet. In a replay, a step may need one that happened to
+ * run out between two steps of the search. A slower timer has a `wait` in the schedule.
+ */
+export const unseenTimerMs = ({ mayGuess }: Timing): number => (mayGuess ? 0 : 1_000);

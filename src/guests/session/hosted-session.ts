@@ -52,6 +52,8 @@ import {
 import { invalidLineReport } from '../programs/line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { runOutages } from './outages.js';
+import { FinalReadWatch } from '../check/final-read-watch.js';
+import { failedEarlierReason } from '../clients/final-reads.js';
 import { OutageWatch } from '../check/outages.js';
 import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
 import { type HostedRunPlan, presetOfPlan, topologyRequest } from './plan.js';
@@ -106,6 +108,7 @@ class HostedSession {
   readonly #traffic: TrafficMonitor;
   readonly #cost = new RunCostFold();
   readonly #outages = new OutageWatch();
+  readonly #finalReads = new FinalReadWatch();
   /** Client requests that have reached a program. */
   readonly #deliveredRequests = new WeakSet<HostedEnvelope>();
   /** Warnings that were already shown. Each warning is shown only once. */
@@ -125,6 +128,7 @@ class HostedSession {
       for (const record of records) {
         this.#cost.fold(record);
         this.#outages.fold(record);
+        this.#finalReads.fold(record);
       }
     });
 
@@ -173,6 +177,7 @@ class HostedSession {
       clients: [...this.#clients.values()],
       programs: nodes,
       workload: createWorkload(plan.workload, randomFor(2), plan.workloadSizes),
+      watch: this.#finalReads,
       requestsPerSecond: plan.requestsPerSecond,
       random: randomFor(1),
       onRequest: () => this.#traffic.countRequest(),
@@ -474,11 +479,12 @@ class HostedSession {
       if (node.program === null || node.program.requestedEnd !== null) await this.#restart(node, false);
     }
     await this.#load.waitForAnswers();
-    await this.#load.readFinalState();
+    const areReadsFinal = await this.#load.readFinalState();
     if (this.#run.isClosed) return;
     this.#run.journalBuffer.flush();
     const cost = this.#cost.cost();
     if (cost !== null) this.#run.record({ kind: 'note', level: 'info', text: runCostSentence(cost), cost });
     this.#run.finish('the clients have finished');
+    if (!areReadsFinal) this.#run.endReason = `${cutOffTag}${failedEarlierReason}`;
   }
 }

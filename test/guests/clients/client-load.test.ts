@@ -1,6 +1,7 @@
 /** At the end of a run, the clients retry until the nodes serve requests again. */
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
+import { FinalReadWatch } from '../../../src/guests/check/final-read-watch.js';
 import { ClientLoad } from '../../../src/guests/clients/client-load.js';
 import type { HostedClient } from '../../../src/guests/clients/clients.js';
 import { createWorkload } from '../../../src/guests/clients/workloads.js';
@@ -26,6 +27,7 @@ test.each([
     clients: [client as HostedClient],
     programs: [{ node: nodeId(0), name: 'n0', incarnation: 1, sequence: 0 }],
     workload: createWorkload(workload, seededRandom(1)),
+    watch: new FinalReadWatch(),
     requestsPerSecond: 0,
     random: seededRandom(1),
     onRequest: () => {},
