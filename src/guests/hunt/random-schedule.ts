@@ -42,6 +42,8 @@ const outageCommandsMax = 5_000;
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
+/** A restart is slow, and most programs answer far more often than a bug needs a kill. */
+const killsAfterAnswersMax = 2;
 /** Errors that are the result of a request ("key does not exist", "precondition failed"), rather than a refusal. */
 const resultErrorCodes: ReadonlySet<unknown> = new Set([20, 22]);
 
@@ -58,7 +60,9 @@ export async function playRandomSchedule(
   const played: PlayedCommand[] = [];
   const sinceMs = performance.now();
   let refusedRequests = 0;
+  let killsAfterAnswers = 0;
   const play = async (command: HuntCommand): Promise<boolean> => {
+    if (command.type === 'kill' && command.node === cluster.answerer) killsAfterAnswers++;
     const step = await cluster.perform(command);
     if (step !== null) played.push(step);
     for (const { client, request, answer } of cluster.answered.splice(0)) {
@@ -95,8 +99,8 @@ export async function playRandomSchedule(
     if (name === undefined) return null;
     return { type: 'ask', client: name, node: node ?? anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
   };
-  const planRequest = (due: number): void => {
-    planned.push({ due, command: () => requestTo() });
+  const planRequest = (due: number, node?: string): void => {
+    planned.push({ due, command: () => requestTo(node) });
   };
   // At least half of the schedules have just two requests. Two are enough to expose most consensus bugs, and further
   // requests can hide those bugs.
@@ -114,17 +118,38 @@ export async function playRandomSchedule(
    * would get an answer.
    */
   const sparesBusyNodes = !isLucky(4);
+  const waitingFor = (node: string): number =>
+    cluster.clients.filter(({ pendingTarget }) => pendingTarget?.name === node).length;
   /**
-   * Sometimes kills a node right after it has sent a message. This exposes a program that forgets what it has just
-   * promised or accepted. After a kill, we plan a restart, and one new client request for each request that was lost.
+   * Kills the node, and plans its restart, and one new client request for each request that was lost. Returns when the
+   * restart is due, or null if the node was not running.
    */
-  const killAfterSending = async (node: string, now: number): Promise<void> => {
-    const lostRequests = cluster.clients.filter(({ pendingTarget }) => pendingTarget?.name === node).length;
-    if (lostRequests > 0 && sparesBusyNodes) return;
-    if (!isLucky(lostRequests === 0 ? 2 : 8) || !(await play({ type: 'kill', node }))) return;
+  const kill = async (node: string, now: number): Promise<number | null> => {
+    const lostRequests = waitingFor(node);
+    if (!(await play({ type: 'kill', node }))) return null;
     const due = now + random.between(0, 1) * random.between(0, horizon);
     planned.push({ due, command: () => ({ type: 'restart', node }) });
     for (let count = 0; count < lostRequests; count++) planRequest(due + random.between(0, horizon));
+    return due;
+  };
+  /**
+   * Sometimes kills a node right after it has sent a message. This exposes a program that forgets what it has just
+   * promised or accepted.
+   */
+  const killAfterSending = async (node: string, now: number): Promise<void> => {
+    const isBusy = waitingFor(node) > 0;
+    if (!(isBusy && sparesBusyNodes) && isLucky(isBusy ? 8 : 2)) await kill(node, now);
+  };
+  /**
+   * Kills a node right after it has answered a client, about once in a schedule, and later asks it again. This exposes a
+   * program that forgets what it has acknowledged, also if it never talks to a peer.
+   */
+  const killAfterAnswering = async (now: number): Promise<void> => {
+    const node = cluster.answerer;
+    if (!hasKill || node === null || cluster.failure !== null || killsAfterAnswers >= killsAfterAnswersMax) return;
+    if ((waitingFor(node) > 0 && sparesBusyNodes) || !isLucky(requestCount)) return;
+    const due = await kill(node, now);
+    if (due !== null) planRequest(due, node);
   };
 
   const isCut = isTimed && hasOutage && names.length > 1;
@@ -152,13 +177,14 @@ export async function playRandomSchedule(
     if (!isWaiting && planned.length === 0) break;
     if (message === undefined && isTimed && (isWaiting || isRefused) && waits < waitsMax) {
       waits = (await play({ type: 'wait' })) ? waits + 1 : waitsMax;
+      await killAfterAnswering(now);
       if (cluster.inFlight.length > 0) continue;
     }
     const plan = firstDue(planned, ({ due }) => due);
     if (plan !== undefined && (message === undefined || plan.due <= (sent.get(message)?.due ?? now))) {
       planned.splice(planned.indexOf(plan), 1);
       const command = plan.command();
-      if (command !== null) await play(command);
+      if (command !== null && (await play(command))) await killAfterAnswering(now);
       continue;
     }
     if (message === undefined) break;
@@ -168,6 +194,7 @@ export async function playRandomSchedule(
     await play({ type: isLost ? 'lose' : 'deliver', from, to, words });
     const hasSent = cluster.inFlight.length >= inFlightBefore;
     if (hasKill && hasSent) await killAfterSending(to, now);
+    await killAfterAnswering(now);
   }
   if (isCut) {
     for (const node of names)
