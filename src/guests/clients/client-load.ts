@@ -7,7 +7,7 @@ import type { MessageBody } from '../../schema/hosted-settings.js';
 import { formatList } from '../../views/words/words.js';
 import { type HostedClient, isSyntheticAnswer } from './clients.js';
 import type { FinalReadWatch } from '../check/final-read-watch.js';
-import { finalReadIntervalMs, recoveryTimeoutMs, repeatFinalReads, stableReadsDurationMs } from './final-reads.js';
+import { finalReadIntervalMs, repeatFinalReads, stableReadsDurationMs } from './final-reads.js';
 import type { HostedRun } from '../programs/hosted-run.js';
 import type { NetworkParticipant } from '../programs/trace-reports.js';
 import type { HostedWorkload } from './workloads.js';
@@ -22,6 +22,9 @@ type ClientLoadOptions = {
   readonly random: Random;
   readonly onRequest: () => void;
 };
+
+/** Once the faults have ended, the clients wait this long for the nodes to answer again. */
+const recoveryTimeoutMs = 30_000;
 
 export class ClientLoad {
   /** Number of requests that have succeeded so far (got an answer other than an error). */
@@ -164,6 +167,7 @@ export class ClientLoad {
     return repeatFinalReads({
       watch,
       nowMs: () => run.loadAdjustedTimeMs(),
+      recoveryMs: recoveryTimeoutMs,
       readEveryNode: async () => {
         const answers = await this.requestFromAll(request, true);
         run.journalBuffer.flush();

@@ -4,8 +4,6 @@ import type { FinalReadWatch } from '../check/final-read-watch.js';
 
 /** A wrong answer counts only after no answer has changed for this long. */
 export const stableReadsDurationMs = 10_000;
-/** Once the faults have ended, the clients wait this long for a node to answer again. */
-export const recoveryTimeoutMs = 30_000;
 /** After this total time, the last reads are judged, even if the answers are still changing. */
 const unstableReadsTimeoutMs = 60_000;
 export const finalReadIntervalMs = 500;
@@ -25,6 +23,8 @@ export type ReadRound = {
 type FinalReads = {
   readonly watch: Pick<FinalReadWatch, 'hasFailed' | 'hasWrongRead'>;
   readonly nowMs: () => number;
+  /** Replaces `stableReadsDurationMs` while one node fails and others answer, since that node may be recovering. */
+  readonly recoveryMs?: number;
   readonly readEveryNode: () => Promise<readonly MessageBody[]>;
   /** Resolves to true when the next round is due, or to false if this one is enough. */
   readonly waitForNextRound: (round: ReadRound) => Promise<boolean>;
@@ -34,6 +34,7 @@ type FinalReads = {
 export async function repeatFinalReads({
   watch,
   nowMs,
+  recoveryMs = stableReadsDurationMs,
   readEveryNode,
   waitForNextRound,
 }: FinalReads): Promise<boolean> {
@@ -52,8 +53,7 @@ export async function repeatFinalReads({
       elapsedMs: atMs - beganMs,
     };
     if (round.hasChanged) changedMs = atMs;
-    // A node that fails while others answer may still be recovering.
-    const limitMs = round.hasError && !round.isAgreed ? recoveryTimeoutMs : stableReadsDurationMs;
+    const limitMs = round.hasError && !round.isAgreed ? recoveryMs : stableReadsDurationMs;
     if (atMs - changedMs > limitMs || round.elapsedMs > unstableReadsTimeoutMs) return true;
     if (watch.hasFailed || !(await waitForNextRound(round))) return !round.hasWrongRead;
     before = texts;
