@@ -1,7 +1,7 @@
 /** Opens a recording for the dashboard. A short recording is held in memory, and a long one stays in the file. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { statSync } from 'node:fs';
 import type { Session } from '../schema/session.js';
+import { lookAt } from '../system/look-at.js';
 import { startReadingRecording, type Recording, unreadableRestReason } from './read.js';
 import { cutShortReason, recordsPerBatch, endRecordAfter, type OpenedRecording, recordedSession } from './session.js';
 
@@ -15,7 +15,7 @@ export async function openRecording(
   path: string,
   { waitMs = 300, inMemoryMax = inMemoryBytesMax }: { readonly waitMs?: number; readonly inMemoryMax?: number } = {},
 ): Promise<OpenedRecording> {
-  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const size = lookAt(path).stats?.size ?? 0;
   if (size > inMemoryMax) return (await import('./long-recording.js')).openLongRecording(path, waitMs);
   const pushes = new Set<() => void>();
   const reading = startReadingRecording(path, () => {

@@ -2,10 +2,11 @@
  * The command line: its help, and wrong usage or input of every command. Each mistake is refused with one sentence and
  * exit code 2.
  */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
+import { openRecording } from '../../src/recording/open.js';
 import { runHere } from './run-here.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -234,6 +235,40 @@ test.each<readonly [words: string, part: string]>([
   const { code, stderr } = await runHere(...words.split(' '));
   expect(stderr).toContain(part);
   expect(code).toBe(2);
+});
+
+const loop = path.join(folder, 'loop.mjs');
+symlinkSync(loop, loop);
+
+describe.each([
+  ['not a directory', './package.json/x/y.mjs'],
+  ['too many symbolic links encountered', loop],
+  ['name too long', `${'x'.repeat(300)}.mjs`],
+])('a path of which the system says "%s"', (reason, odd) => {
+  test.each([
+    'sim PATH',
+    'sim replicas --app PATH',
+    'sim run --record PATH',
+    'host --headless --bin PATH',
+    'host --headless --bin true --cwd PATH',
+    'host --headless --course PATH',
+    'host --headless --course src --config PATH',
+    'grade PATH',
+    'grade src --config PATH',
+    'grade -w echo PATH',
+    'grade --bin PATH',
+    'grade --bin node.py PATH',
+  ])('is refused by %s', async (words) => {
+    const { code, stderr } = await runHere(...words.split(' ').map((word) => (word === 'PATH' ? odd : word)));
+    expect(stderr.replace(odd, 'PATH')).toMatch(
+      new RegExp(`^paxos-tui: (--\\w+ )?PATH: (${reason}|cannot be read \\(${reason}\\))\n$`),
+    );
+    expect(code).toBe(2);
+  });
+
+  test('is refused as a recording for the dashboard', async () => {
+    expect(await openRecording(odd)).toMatchObject({ ok: false, reason: expect.stringContaining(reason) });
+  });
 });
 
 test('an invalid preset file is refused with the line numbers of its mistakes', async () => {

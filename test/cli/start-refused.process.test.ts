@@ -41,16 +41,38 @@ test('a replay with a program that does not exist violates nothing', async () =>
   expect(code).toBe(2);
 });
 
-test('nodes start although the working folder cannot be entered', async () => {
-  // Root may enter any folder, so another user runs a copy of the program.
+/** Runs a shell script in which "$@" is the program. Root may enter any folder, so another user runs a copy of it. */
+function runAsUser(script: string, ...programWords: readonly string[]) {
   const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
   const [copy, open] = [path.join(folder, 'copy'), path.join(folder, 'open')];
   for (const name of ['dist', 'presets', 'package.json']) cpSync(name, path.join(copy, name), { recursive: true });
-  mkdirSync(open);
+  mkdirSync(open, { recursive: true });
   for (const each of [folder, open]) chmodSync(each, 0o777);
-  const script = 'mkdir -p trash/lab; cd trash/lab; chmod 0 ..; "$@"; code=$?; chmod 700 "$TMPDIR/trash"; exit $code';
-  const words = ['-c', script, 'sh', process.execPath, path.join(copy, 'dist/main.js'), 'run', '--headless'];
+  const words = ['-c', script, 'sh', process.execPath, path.join(copy, 'dist/main.js'), ...programWords];
   const options = { ...user, cwd: open, env: { TMPDIR: open, HOME: open }, all: true, reject: false } as const;
-  const { exitCode, all } = await execa('sh', words, options);
+  return execa('sh', words, options);
+}
+
+test('nodes start although the working folder cannot be entered', async () => {
+  const script = 'mkdir -p trash/lab; cd trash/lab; chmod 0 ..; "$@"; code=$?; chmod 700 "$TMPDIR/trash"; exit $code';
+  const { exitCode, all } = await runAsUser(script, 'run', '--headless');
   expect(exitCode, all).toBe(0);
+});
+
+test.each([
+  ['--bin true --cwd shut', '--cwd shut'],
+  ['--bin shut/node', '--bin shut/node'],
+  ['--course shut', 'shut'],
+])('host %s blames the folder that may not be entered', async (words, place) => {
+  const script = 'mkdir -m 0 shut; "$@"; code=$?; rmdir shut; exit $code';
+  const { exitCode, all } = await runAsUser(script, 'host', '--headless', ...words.split(' '));
+  expect(all).toBe(`paxos-tui: ${place}: permission denied`);
+  expect(exitCode).toBe(2);
+});
+
+test('an argument that the system cannot look at reaches the program unchanged', async () => {
+  const word = 'x'.repeat(300);
+  const script = `test "$0 $1" = "${word} package.json/x" && exit 7`;
+  const { stderr } = await run('host', '--headless', '--bin', 'sh', '--', '-c', script, word, 'package.json/x');
+  expect(stderr).toContain('ended with code 7');
 });

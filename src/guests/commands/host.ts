@@ -2,7 +2,7 @@
  * paxos-tui host --bin: turns the options into a `HostedRunPlan`, which says how to run the user's program as a
  * cluster.
  */
-import { statSync } from 'node:fs';
+import { constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { noFault } from '../../faults/settings.js';
 import { type HostedRunPlan, hostPrograms, programFileProblem } from '../hosted.js';
@@ -17,7 +17,9 @@ import type { Installation } from '../../cli/basics/installation.js';
 import { isHeadless } from '../../cli/basics/output-mode.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError } from '../../cli/basics/say.js';
+import { accessRefusal, isFile, lookAt } from '../../system/look-at.js';
 import { drawSeed } from '../../system/seed.js';
+import { workingFolder } from '../../system/working-folder.js';
 import { harderTestLines, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
 import { ownCommand } from '../../system/own-command.js';
@@ -77,14 +79,15 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
   const { bin, cwd, nodes, concurrency } = own;
   const nodeCount = nodes?.length ?? own.nodeCount;
   if (bin === null) return `missing --bin: give the program to run as a node; see ${ownCommand} host --help`;
-  const isPath = bin.includes('/') || statSync(bin, { throwIfNoEntry: false })?.isFile() === true;
+  // In a working folder that cannot be entered, the system refuses every name, also that of a command in PATH.
+  const isRefused = lookAt(bin).refusal !== null && workingFolder() !== null;
+  const isPath = bin.includes('/') || isFile(bin) || isRefused;
   const command = isPath ? resolve(bin) : bin;
   const problem = isPath ? programFileProblem(bin, command) : null;
   if (problem !== null) return `--bin ${problem}`;
   const folder = cwd === undefined ? null : resolve(cwd);
-  if (folder !== null && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    return `--cwd ${cwd}: there is no such folder`;
-  }
+  const folderProblem = folder === null ? null : whyNotEnterable(folder);
+  if (folderProblem !== null) return `--cwd ${cwd}: ${folderProblem}`;
   const clients = concurrency.count * (concurrency.isEach ? nodeCount : 1);
   if (clients > clientCountMax)
     return `--concurrency: expected at most ${clientCountMax} clients in all, found ${clients}`;
@@ -116,6 +119,11 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
   };
 }
 
+function whyNotEnterable(folder: string): string | null {
+  const { stats, refusal } = lookAt(folder);
+  return stats?.isDirectory() === true ? accessRefusal(folder, constants.X_OK) : (refusal ?? 'there is no such folder');
+}
+
 /** Returns the rules for latency and loss, which apply during the whole run. */
 export function networkFaultRules({
   latency,
@@ -132,6 +140,5 @@ export function networkFaultRules({
  * If the argument names an existing file, returns its absolute path, since the nodes run in other working directories.
  */
 function resolveFileArgument(argument: string): string {
-  const isFile = statSync(argument, { throwIfNoEntry: false })?.isFile() === true;
-  return isFile ? resolve(argument) : argument;
+  return isFile(argument) ? resolve(argument) : argument;
 }

@@ -3,17 +3,18 @@
  * what is missing.
  */
 import {
+  constants,
   copyFileSync,
   cpSync,
   lstatSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   realpathSync,
   statSync,
   symlinkSync,
 } from 'node:fs';
 import path from 'node:path';
+import { accessRefusal, isFile, lookAt } from '../../system/look-at.js';
 import { fileBytesMax, readUserBytes, readUserFile } from '../../system/user-file.js';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../../paxos/settings/groups.js';
@@ -48,17 +49,21 @@ const scriptNamesByGroup: { readonly [Name in GroupName]: readonly string[] } = 
  * its parent.
  */
 export function readCourseFolder(folder: string, config: string | null): CourseFolderResult {
-  const stats = statSync(folder, { throwIfNoEntry: false });
-  if (stats === undefined) return failureResult(`${folder}: there is no such folder`);
+  const { stats, refusal } = lookAt(folder);
+  if (stats === null) return failureResult(`${folder}: ${refusal ?? 'there is no such folder'}`);
   if (!stats.isDirectory())
     return failureResult(
       `${folder}: expected a folder with scripts such as acceptor.sh, found a file. ` +
         `To test a single program, use "${ownCommand} host --bin" or "${ownCommand} grade -w"`,
     );
+  const closed = accessRefusal(folder, constants.R_OK | constants.X_OK);
+  if (closed !== null) return failureResult(`${folder}: ${closed}`);
+  const configRefusal = config === null ? null : lookAt(config).refusal;
+  if (configRefusal !== null) return failureResult(`${config}: ${configRefusal}`);
   const whole = path.resolve(folder);
   const place = { ok: true, name: path.basename(whole), folder: whole } as const;
   const found = Object.entries(scriptNamesByGroup).map(([role, candidates]) => {
-    const name = candidates.find((each) => statSync(path.join(folder, each), { throwIfNoEntry: false })?.isFile());
+    const name = candidates.find((each) => isFile(path.join(folder, each)));
     return [role, name ?? null] as const;
   });
   const missing = found.flatMap(([role, name]) => (name === null ? scriptNamesByGroup[role as GroupName][0] : []));
@@ -115,8 +120,6 @@ function missingScriptsText(folder: string, missing: readonly string[]): string 
 const isBrokenSymlink = (file: string): boolean =>
   lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true && linkTargetOf(file) === null;
 
-const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-
 const windowsLineEndsText =
   'Windows line endings, which can break a shell script. Save your scripts with Unix line endings (LF)';
 
@@ -128,8 +131,11 @@ const findConfFiles = (folder: string): readonly string[] =>
   readdirSync(folder)
     .filter((name) => /conf|cfg/i.test(name))
     .map((name) => path.join(folder, name))
-    .filter((file) => isFile(file) && statSync(file).size < confBytesMax)
-    .filter((file) => missingRoles(readFileSync(file, 'latin1')).length === 0);
+    .filter(isFile)
+    .filter((file) => {
+      const read = readUserBytes(file, confBytesMax);
+      return read.ok && missingRoles(read.bytes.toString('latin1')).length === 0;
+    });
 
 const confBytesMax = 100_000;
 

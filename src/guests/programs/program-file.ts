@@ -1,12 +1,13 @@
 /** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { isFile, lookAt } from '../../system/look-at.js';
 import { formatList, shellQuoted } from '../../views/words/words.js';
 
 /** Returns the reason why the file cannot be started, or null. The reason begins with the name that the user gave. */
 export function programFileProblem(name: string, file: string): string | null {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (stats === undefined) return `${name}: there is no such file`;
+  const { stats, refusal } = lookAt(file);
+  if (stats === null) return `${name}: ${refusal ?? 'there is no such file'}`;
   if (!stats.isFile()) return `${name}: expected a program, found a folder`;
   if (!isExecutable(file)) return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
   const problem = firstLineProblem(file);
@@ -26,8 +27,7 @@ type StartCommand = {
  */
 export function startCommandOf(name: string): StartCommand | string {
   const file = resolve(name);
-  const isFile = statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-  const line = isFile && !isExecutable(file) ? readFirstLine(file) : null;
+  const line = isFile(file) && !isExecutable(file) ? readFirstLine(file) : null;
   const isScript = line !== null && line !== 'no line' && firstLineProblem(file) === null;
   if (isScript) {
     const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
@@ -96,8 +96,10 @@ export function firstLineProblem(file: string): string | null {
   if (line === null || line === 'no line') return null;
   if (line.hasWindowsLineEnd) return windowsLineEndsText;
   const [interpreter = ''] = line.interpreterCommand;
-  const isThere = !interpreter.startsWith('/') || statSync(interpreter, { throwIfNoEntry: false }) !== undefined;
-  return isThere ? null : `its first line (#!) asks for the interpreter ${interpreter}, which does not exist`;
+  const { stats, refusal } = lookAt(interpreter);
+  if (!interpreter.startsWith('/') || stats !== null) return null;
+  const problem = refusal === null ? 'does not exist' : `cannot be read (${refusal})`;
+  return `its first line (#!) asks for the interpreter ${interpreter}, which ${problem}`;
 }
 
 function readFileHead(file: string): string | null {

@@ -12,6 +12,7 @@ import type { Installation } from '../../../cli/basics/installation.js';
 import { parseSeconds } from '../../../cli/basics/option-parsers.js';
 import type { RunOptions } from '../../../cli/basics/run-options.js';
 import { exitWithUsageError } from '../../../cli/basics/say.js';
+import { lookAt } from '../../../system/look-at.js';
 import { drawSeed } from '../../../system/seed.js';
 import type { GradeOptions } from './grade.js';
 
@@ -139,14 +140,25 @@ export function addGradeCommand(
         const kind = createNodeSubmissionKind(options, installation);
         const programs = programPaths(bin, submissions);
         // If --bin names a file in each folder, the folders name the submissions.
-        const names = submissionNames(programs.length === submissions.length ? submissions : programs);
-        setExitCode(await gradeSubmissions(programs, kind, words, names));
+        const given = programs.length === submissions.length ? submissions : programs;
+        setExitCode(refuseOddPath(given) ?? (await gradeSubmissions(programs, kind, words, submissionNames(given))));
         return;
       }
       const { createCourseSubmissionKind } = await import('./course-kind.js');
       const courseOptions = { config: config ?? null, allowsExternalTraffic: mayLeave === true, seed };
-      setExitCode(await gradeSubmissions(submissions, createCourseSubmissionKind(courseOptions, installation), words));
+      const kind = createCourseSubmissionKind(courseOptions, installation);
+      const given = config === undefined ? submissions : [...submissions, config];
+      setExitCode(refuseOddPath(given) ?? (await gradeSubmissions(submissions, kind, words)));
     });
+}
+
+/** Reports the first path that the system cannot look at, and returns the exit code. Returns null if there is none. */
+function refuseOddPath(paths: readonly string[]): number | null {
+  for (const path of paths) {
+    const { refusal } = lookAt(path);
+    if (refusal !== null) return exitWithUsageError(`${path}: ${refusal}`);
+  }
+  return null;
 }
 
 function nodesNeededProblem({ nodesNeeded, nodeCount, only }: GradeCommandOptions): string | null {

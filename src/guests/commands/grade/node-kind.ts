@@ -1,10 +1,10 @@
 /** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { noFault } from '../../../faults/settings.js';
 import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
 import { type ConsistencyModel, type HostedWorkloadName, outageLimitMs } from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
+import { lookAt } from '../../../system/look-at.js';
 import type { Attempt, SubmissionKind } from './attempt.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
@@ -107,4 +107,4 @@ export function programPaths(bin: string | undefined, submissions: readonly stri
   return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
 }
 
-const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+const isFolder = (path: string): boolean => lookAt(path).stats?.isDirectory() === true;
