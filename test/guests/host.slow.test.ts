@@ -198,6 +198,7 @@ describe.concurrent('misbehaving programs are reported', () => {
       /n0 did not answer the "init" message within 10 s\. It printed "Your name: " and may be waiting for a user/,
     ],
     ['forgets-line-ends', 3, /without a line break\. End each message with \\n\. The message was: \{.*init_ok/],
+    ['never-ends-line', 3, /within 10 s\. It printed a line of more than 8 MiB/],
     ['is-silent', 3, /n0 did not answer the "init" message within 10 s\. It printed nothing\. .* flush the output/],
     ['says-nobody', 3, /n\d sends a message to "n99", but no node, client or service has that name/],
     ['escapes', 0, /\\x1b\[2J\\x1b\]0;mine\\x07 red/],

@@ -5,16 +5,18 @@ import { invalidLineReport, messageLine } from './line.js';
 import { readFirstLine } from './program-file.js';
 import { truncateText } from '../../views/words/printable.js';
 import { lastErrorText } from './program-output.js';
-import { exitText, type Program, type ProgramExit } from './program.js';
+import { exitText, lineTooLongText, type Program, type ProgramExit } from './program.js';
 import type { TraceReporter } from './trace-reports.js';
 
 /** What a node's program has printed since its latest start. */
 export type PrintedOutput = {
   hasPrinted: boolean;
+  /** Whether a line was ignored for its length. */
+  hasLongLine: boolean;
   firstInvalidLine: { readonly text: string; readonly problem: string } | null;
 };
 
-export const nothingPrinted: PrintedOutput = { hasPrinted: false, firstInvalidLine: null };
+export const nothingPrinted: PrintedOutput = { hasPrinted: false, hasLongLine: false, firstInvalidLine: null };
 
 export const initTimeoutMs = 10_000;
 /** A warning quotes at most this many characters of a program's output. */
@@ -56,11 +58,12 @@ const missingShebangText =
   'add a first line such as #!/usr/bin/env python3';
 
 /** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
-function initFailureHint({ hasPrinted, firstInvalidLine }: PrintedOutput, program: Program): string {
+function initFailureHint({ hasPrinted, hasLongLine, firstInvalidLine }: PrintedOutput, program: Program): string {
   if (firstInvalidLine !== null) {
     const { problem, text } = firstInvalidLine;
     return `It printed an invalid line: ${invalidLineReport(truncateText(text, quoteLengthMax), problem)}`;
   }
+  if (hasLongLine) return `It ${lineTooLongText}. End each message with \\n`;
   if (hasPrinted) return 'It printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
   if (begun === '') {

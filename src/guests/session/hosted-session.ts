@@ -272,7 +272,10 @@ class HostedSession {
       commandArguments,
       folder,
       onOutput: (lines) => this.#handleOutput(node, lines),
-      onLineTooLong: () => this.#run.note('warning', `${node.name} ${lineTooLongText}`),
+      onLineTooLong: () => {
+        node.hasLongLine = true;
+        this.#run.note('warning', `${node.name} ${lineTooLongText}`);
+      },
     });
     const initialized = new Promise<void>((resolve) => {
       node.onInitialized = resolve;
