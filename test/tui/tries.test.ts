@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
 import { currentLayout, footerRowsFor } from '../../src/tui/panes/layout.js';
+import { unblockingStepOf } from '../../src/tui/state/tries.js';
 import { isAlive } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
 import { deedsOf, obey, obeyAll, openRun, type User } from './try-user.js';
@@ -155,6 +156,16 @@ describe('the row follows its user', () => {
     ['run2', `obey 5; p milk; key${' right'.repeat(4)}`, 'Try 6/7 Go on (Z): proposers must adopt tea.'],
     ['run2', `obey 5; p milk; key${' right'.repeat(8)}`, 'Try 7/7 First go on (Z).'],
     ['run2', 'obey 5; key H', 'Try 6/7 First kill p0 (X)'],
+    // A removed replica cannot be elected, and does not vote.
+    ['replicas', 'p members remove r2; wait; key J', 'Try 2/8 First type ":members add r2".'],
+    ['replicas', 'p members remove r2; wait; key J; kill the LEADER (X)', 'Try 2/8 First restart r0 (r)'],
+    ['replicas', 'p members remove r2; wait; kill r2 (X)', 'Try 1/8 First restart r2 (r)'],
+    ['replicas', 'p members quorums 3+3; wait; key J', 'Try 2/8 First type ":members quorums 2+2".'],
+    ['replicas', 'obey 2; p members quorums 3+3', 'Try 3/8 First restart r0 (r)'],
+    ['replicas', 'obey; p members remove r2', 'Try 2/8 First wait for the answer.'],
+    // There is nothing to watch or wait for in a blocked cluster.
+    ['run3', 'kill a1 (X); kill a2 (X); (L 80); p tea; restart a2 (r); wait', 'Try 1/6 First end the faults (H).'],
+    ['run', 'obey 3; p tea; (L 80)', 'Try 4/5 First end the faults (H).'],
   ])('%s, after %s', async (name, moves, row) => {
     const user = await played(name, moves);
     expect(user.row()).toContain(row);
@@ -167,6 +178,17 @@ describe('the row follows its user', () => {
     await play(user, 'p get A; wait');
     expect(user.cluster.typedCommand?.answer).toMatch(/^\d+$/);
     expect(indexOf(user)).toBe(0);
+  });
+
+  test('under BLOCKED, the row names H, or J if no fault is left to end', async () => {
+    // Neither loss is heavy by itself.
+    const user = await played('run3', 'kill a1 (X); (L 49); type ":burst 20%"; p tea');
+    expect(user.row()).toBe('Try 1/6 Watch: two votes suffice.');
+    while (indexOf(user) === 0 && !user.secondRow().includes('BLOCKED')) await user.wait(1_000);
+    expect(user.row()).toBe('Try 1/6 First end the faults (H).');
+    const { facts } = (await played('run3', 'p tea')).store;
+    const obstacle = { kind: 'lying-disk', node: 'a1' } as const;
+    expect(unblockingStepOf({ ...facts, verdict: { ...facts.verdict, obstacle } })).toBe('skip this (J)');
   });
 
   test('a wiped disk leads to a new run', async () => {

@@ -120,7 +120,7 @@ const phrases: readonly (readonly [RegExp, Deed])[] = [
   [/select (\w\d+), (?:and )?restart it \(r\)|restart (\w\d+) \(r\)/gi, (user, label = '') => user.pressAt(label, 'r')],
   [/restart \(r\)/gi, (user) => user.press('r')],
   [/resume (\w\d+) \(z\)/gi, (user, label = '') => user.pressAt(label, 'z')],
-  [/(?:pause|go on|faults|decree|load) \(([ZHdb])\)/gi, (user, key = '') => user.press(key)],
+  [/(?:pause|go on|faults|decree|load|this) \(([ZHdbJ])\)/gi, (user, key = '') => user.press(key)],
   [/\(L (\d+)\)/g, (user, percent = '') => user.type('L', percent)],
   [/type ":([^"]+)"/gi, (user, command = '') => user.type(':', command)],
   [/propose (?:a value )?\(p\)/gi, (user) => user.type('p', `v${user.cluster.requests.asked}`)],

@@ -71,6 +71,8 @@ function blockersOf(now: ClusterView, start: TryStart): readonly NodeView[] {
   return runningOf('proposer', now).length === 0 ? deadOf('proposer', now, start) : [];
 }
 
+export const hasBlockers = (now: ClusterView, start: TryStart): boolean => blockersOf(now, start).length > 0;
+
 /** Votes that were cast before the kill, and accepts on their way, may still decide. */
 function isValueBlocked(now: ClusterView, start: TryStart): boolean {
   const { voters, receivers } = acceptsOf(now);
@@ -78,15 +80,13 @@ function isValueBlocked(now: ClusterView, start: TryStart): boolean {
     voters.filter((other) =>
       isSameBallot(other.acceptedProposal?.ballot ?? null, voter.acceptedProposal?.ballot ?? null),
     ).length >= quorumOf(now);
-  return (
-    isValueWaiting(now) && blockersOf(now, start).length > 0 && receivers.length === 0 && !voters.some(isChosenWith)
-  );
+  return isValueWaiting(now) && hasBlockers(now, start) && receivers.length === 0 && !voters.some(isChosenWith);
 }
 
 /** The acceptors to kill, so that no quorum is left. */
 function victimsOf(now: ClusterView, start: TryStart): readonly NodeView[] {
   const running = runningOf('acceptor', now);
-  return blockersOf(now, start).length > 0 ? [] : running.slice(0, running.length - quorumOf(now) + 1);
+  return hasBlockers(now, start) ? [] : running.slice(0, running.length - quorumOf(now) + 1);
 }
 
 const withoutServers: Wanted = { acceptor: 0, proposer: 0, learner: 0 };
@@ -98,6 +98,7 @@ export const blockValue: ThingToTry = {
       'nothing is decided',
     ),
   needs: (now, start) => stepToRun(now, start, withoutServers) ?? killOf(victimsOf(now, start).at(-2)),
+  showsBlockade: hasBlockers,
   isDone: (now, start) => hasTyped(now, start) && isValueBlocked(now, start),
 };
 
@@ -116,6 +117,7 @@ export const unblockValue: ThingToTry = {
     if (victim === undefined) return isValueWaiting(now) ? null : 'propose (p)';
     return next === undefined ? `${killOf(victim)}, to block the cluster` : killOf(victim);
   },
+  showsBlockade: hasBlockers,
   lasts: (now, start) => isSameDecree(now, start) && isValueWaiting(now),
   isDone: (now, start) =>
     isSameDecree(now, start) && now.chosenProposal !== null && restartedServersOf(now, start).length > 0,

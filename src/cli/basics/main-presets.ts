@@ -109,6 +109,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           fits: mayRestartVoters(isA1Alone),
           needs: (now, start) => stepToUse(now, start, { acceptor: 0, proposer: 0, learner: 0, client: 0 }),
           setUp: (now, start) => (hasVotes(now) ? null : decrees.stepToVote(now, start)),
+          showsBlockade: decrees.hasBlockers,
           lasts: decrees.isSameDecree,
           isDone: (now, start) =>
             !now.isPaused &&

@@ -4,9 +4,18 @@ import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { Role } from '../../paxos/layout.js';
 import { nodeOfMemberId } from '../../paxos/members.js';
 import type { Message } from '../../paxos/message.js';
-import { type FirstStep, type TryStart, tryTextWidthMax, typedKeyOf } from '../../tui/state/tries.js';
+import { endFaults, type FirstStep, type TryStart, tryTextWidthMax, typedKeyOf } from '../../tui/state/tries.js';
 import { truncate, widthOf } from '../../tui/terminal/width.js';
-import { type ClusterView, hasLostVote, isAlive, type NodeView } from '../../views/trace/node-view.js';
+import { heavyLossRatio, meanLossRatio } from '../../views/cluster/links.js';
+import {
+  type ClusterView,
+  currentConfiguration,
+  hasLostVote,
+  isAlive,
+  membershipStatusOf,
+  type NodeView,
+  pendingConfigurations,
+} from '../../views/trace/node-view.js';
 import { formatList } from '../../views/words/words.js';
 
 /** How many nodes of a role must run, where a line needs more or fewer than a decision does. */
@@ -19,8 +28,16 @@ type Accepts = {
   readonly sender: NodeView | undefined;
 };
 
-export const nodesOf = (role: Role, { nodes }: Pick<ClusterView, 'nodes'>): readonly NodeView[] =>
-  [...nodes.values()].filter(({ roles }) => roles[0] === role);
+/** The nodes of a role. A replica counts only while it is a member. */
+export function nodesOf(
+  role: Role,
+  now: Pick<ClusterView, 'nodes'> & Partial<Pick<ClusterView, 'logView'>>,
+): readonly NodeView[] {
+  const log = role === 'replica' ? (now.logView ?? null) : null;
+  return [...now.nodes.values()].filter(
+    ({ node, roles }) => roles[0] === role && (log === null || membershipStatusOf(node, null, log) === 'member'),
+  );
+}
 
 export const runningOf = (role: Role, now: ClusterView): readonly NodeView[] => nodesOf(role, now).filter(isAlive);
 
@@ -38,9 +55,10 @@ export const restartedOf = (role: Role, now: ClusterView, start: TryStart): read
 
 export const hasTyped = (now: ClusterView, start: TryStart): boolean => typedKeyOf(now) !== start.typed;
 
-export function quorumOf({ preset }: ClusterView): number {
+export function quorumOf({ preset, logView }: ClusterView): number {
   if (preset === null) return 0;
-  const { phase1, phase2 } = preset.configuration.log?.quorums ?? singleDecreeQuorums(preset.configuration);
+  const planned = preset.configuration.log?.quorums ?? singleDecreeQuorums(preset.configuration);
+  const { phase1, phase2 } = (logView && currentConfiguration(logView))?.quorums ?? planned;
   return Math.max(phase1, phase2);
 }
 
@@ -71,20 +89,39 @@ const resumeOf = keyStep('resume', 'z');
 export const dropOf = keyStep('drop the accept for', 'Backspace');
 const deliveryOf = keyStep('deliver the accept for', 'Enter');
 
-/** The next step to a cluster that can decide. Loss and slow disks only delay it. */
+/** The next step to a cluster that can decide. Light loss and slow disks only delay it. */
 export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
   const nodes = [...now.nodes.values()];
   const wiped = nodes.find((node) => hasLostVote(node, now));
   if (wiped !== undefined) return `start again (S): ${wiped.label} lost its disk`;
   const { rules = [], groups = [] } = now.faultSettings ?? {};
-  const isCut = groups.length > 0 || rules.some(({ lossRatio, isHeld }) => lossRatio === 1 || isHeld);
+  const isCut = groups.length > 0 || rules.some((rule) => meanLossRatio(rule) >= heavyLossRatio || rule.isHeld);
   const isImpaired = nodes.some(({ nodeFaults }) => Object.keys(nodeFaults).some((name) => name !== 'slow-disk'));
   if (isCut || isImpaired) return endFaults;
   const paused = nodes.find(({ processState }) => processState === 'paused');
-  return resumeOf(paused) ?? restartOf(lackingNodes(now, start, wanted)[0]);
+  return resumeOf(paused) ?? restartOf(lackingNodes(now, start, wanted)[0]) ?? stepToMembers(now);
 }
 
-const endFaults = 'end the faults (H)';
+/** Lets a membership change finish, and undoes one that has removed a replica or enlarged the quorum. */
+function stepToMembers(now: ClusterView): FirstStep {
+  const members = nodesOf('replica', now);
+  if (now.logView === null || members.length === 0) return null;
+  const nodes = [...now.nodes.values()];
+  const { members: planned, quorums } = now.logView.settings;
+  const isChanging =
+    now.requests.typedWaiting.some(({ text }) => text.startsWith('members ')) ||
+    pendingConfigurations(now.logView).length > 0;
+  const removed = nodes.find((node) => planned.includes(node.node) && !members.includes(node));
+  const isHarder = members.length === planned.length && quorumOf(now) > Math.max(quorums.phase1, quorums.phase2);
+  if (!isChanging && removed === undefined && !isHarder) return null;
+  // A change needs its client, and may need every replica.
+  const dead = nodes.find((node) => !isAlive(node));
+  if (dead !== undefined) return restartOf(dead);
+  if (isChanging || now.isPaused) return stepToAwait('the answer', now);
+  const change = removed === undefined ? `quorums ${quorums.phase1}+${quorums.phase2}` : `add ${removed.label}`;
+  return `type ":members ${change}"`;
+}
+
 const goOn = 'go on (Z)';
 
 /** Like `stepToUse`, for a line whose result takes time. */

@@ -4,6 +4,9 @@ import type { Preset } from '../../schema/preset.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import type { TypedCommand } from '../../views/trace/typed-request.js';
 import type { Narration } from '../../timeline/narration.js';
+import { headlineOf, isStandstill } from '../picture/headline.js';
+import type { RunFacts } from './facts.js';
+import { isAnyFaultInForce } from './faults-in-force.js';
 
 /** One thing that the user must do before a line's deed, such as "restart p2 (r)". Null if there is none. */
 export type FirstStep = string | null;
@@ -17,6 +20,8 @@ export type ThingToTry = {
   needs?(now: ClusterView, start: TryStart): FirstStep;
   /** The next step to the situation that the line before leaves. A deed counts only from that situation on. */
   setUp?(now: ClusterView, start: TryStart): FirstStep;
+  /** Whether the cluster is blocked in the way that the line wants to show. */
+  showsBlockade?(now: ClusterView, start: TryStart): boolean;
   /** Whether the deed is under way, so that the situation need not be set up again. */
   lasts?(now: ClusterView, start: TryStart): boolean;
   /** Whether the faults are as the line asks. What is proposed while they are not does not count. */
@@ -48,6 +53,8 @@ export type Tries = {
   readonly isSetUp: boolean;
   /** Whether the user has missed a moment, and the experiment cannot begin again yet. */
   readonly isMissed: boolean;
+  /** The way out of BLOCKED or NO QUORUM, for a line that has no step of its own. */
+  readonly unblockingStep: FirstStep;
   /** What the row says: the thing's line, or a step that must come first. */
   readonly text: string;
   /** The line of the thing before `index`, as it was when that was done. It stands with a tick until `tickedUntilMs`. */
@@ -61,6 +68,14 @@ type NamedTryPlan = { readonly name: string; readonly tryPlan?: TryPlan };
 export const tryTextWidthMax = 62;
 
 const tickShownMs = 2_500;
+
+export const endFaults = 'end the faults (H)';
+
+/** Null unless the second row says BLOCKED or NO QUORUM of the present. */
+export function unblockingStepOf(facts: RunFacts): FirstStep {
+  if (facts.viewedEvent?.isPast === true || !isStandstill(headlineOf(facts).state)) return null;
+  return isAnyFaultInForce(facts) ? endFaults : 'skip this (J)';
+}
 
 export const tryPlanOf = (preset: Preset, presets: readonly NamedTryPlan[]): TryPlan | undefined =>
   presets.find(({ name, tryPlan }) => tryPlan !== undefined && name === preset.name)?.tryPlan;
@@ -112,7 +127,11 @@ function beginTries(presets: readonly NamedTryPlan[], present: ClusterView): Tri
   const things = plan.things.filter(({ fits }) => fits?.(unplanned) ?? true);
   if (things.length === 0) return null;
   const start = startOf(present, null);
-  return turnTo(0, { things, index: 0, start, ...unread, tickedText: '', tickedUntilMs: 0 }, present);
+  return turnTo(
+    0,
+    { things, index: 0, start, ...unread, unblockingStep: null, tickedText: '', tickedUntilMs: 0 },
+    present,
+  );
 }
 
 const unread = { isSetUp: false, isMissed: false, text: '' };
@@ -146,12 +165,17 @@ function withRow(tries: Tries, now: ClusterView): Tries {
   const setUpStep = isUnderWay ? null : (thing.setUp?.(now, tries.start) ?? null);
   const isSetUp = setUpStep === null;
   const start = isSetUp && !tries.isSetUp ? startOf(now, tries.start) : tries.start;
-  const step = thing.needs?.(now, start) ?? setUpStep;
+  const unblockingStep = thing.showsBlockade?.(now, start) === true ? null : tries.unblockingStep;
+  const step = thing.needs?.(now, start) ?? setUpStep ?? unblockingStep;
   const isMissed = tries.isMissed && step !== null;
   const text = step === null ? thing.text(now, start) : `${isMissed ? 'the moment. To try again,' : 'First'} ${step}.`;
   const isSame = isSetUp === tries.isSetUp && isMissed === tries.isMissed && text === tries.text;
   return isSame ? tries : { ...tries, start, isSetUp, isMissed, text };
 }
+
+/** Returns `tries` itself if the step has not changed. */
+export const withUnblockingStep = (tries: Tries, unblockingStep: FirstStep): Tries =>
+  unblockingStep === tries.unblockingStep ? tries : { ...tries, unblockingStep };
 
 /** Whether the row leads the user through the waiting messages of a paused experiment. */
 export const isInExperiment = (tries: Tries | null): boolean => tries?.things[tries.index]?.isMissed !== undefined;

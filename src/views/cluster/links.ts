@@ -20,7 +20,7 @@ export type Links = {
 };
 
 /** From this share of lost messages on, getting through counts as luck. */
-const heavyLossRatio = 0.5;
+export const heavyLossRatio = 0.5;
 
 /** A link whose mean delay reaches `delayLimitMs` passes nothing. */
 export function linksOf({ nodes, faultSettings }: ClusterView, delayLimitMs = Number.POSITIVE_INFINITY): Links {
@@ -95,7 +95,7 @@ function willArrive(flight: Flight, cluster: ClusterView, atMs: number): boolean
   return delaysMs.some((delayMs) => ageMs < Math.max(delayMs, durationMs) + flightOverdueMs);
 }
 
-function meanLossRatio({ lossRatio, burst }: FaultRule): number {
+export function meanLossRatio({ lossRatio, burst }: FaultRule): number {
   if (burst === null || burst.enterRatio === 0) return lossRatio;
   const burstShare = burst.enterRatio / (burst.enterRatio + burst.leaveRatio);
   return burstShare * burst.lossRatio + (1 - burstShare) * lossRatio;
