@@ -180,6 +180,14 @@ describe('the row follows its user', () => {
     expect(indexOf(user)).toBe(0);
   });
 
+  test('a read that finds nothing leads back to a write', async () => {
+    const user = await openRun('replicas', { isEarly: true });
+    while (user.cluster.requests.answered === 0) await user.wait(100);
+    await play(user, 'p put A 7; wait; p get A; wait');
+    expect(user.row()).toMatch(/^Try 1\/8 Propose "put B 1"/);
+    await obeyAll(user);
+  });
+
   test('under BLOCKED, the row names H, or J if no fault is left to end', async () => {
     // Neither loss is heavy by itself.
     const user = await played('run3', 'kill a1 (X); (L 49); type ":burst 20%"; p tea');

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
 import { tryTextWidthMax } from '../../src/tui/state/tries.js';
-import { isAlive, type NodeView } from '../../src/views/trace/node-view.js';
+import { currentConfiguration, isAlive, type NodeView } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
 import { widthOf } from './scene.js';
 import { deedsOf, openRun, type User } from './try-user.js';
@@ -50,11 +50,13 @@ const operations = [
   `put k ${values.at(-1)}`,
 ];
 
-const propose: Move = async (user, random) => {
-  const hasClient = nodesOf(user).some(({ roles, processState }) => roles[0] === 'client' && processState === 'up');
-  const isStore = nodesOf(user).some(({ roles }) => roles[0] === 'replica');
-  return hasClient ? typed('p', ...(isStore ? operations : values))(user, random) : null;
-};
+const hasClient = (user: User): boolean =>
+  nodesOf(user).some(({ roles, processState }) => roles[0] === 'client' && processState === 'up');
+
+const isStore = (user: User): boolean => nodesOf(user).some(({ roles }) => roles[0] === 'replica');
+
+const propose: Move = async (user, random) =>
+  hasClient(user) ? typed('p', ...(isStore(user) ? operations : values))(user, random) : null;
 
 /** Does the row's first deed that names a node, with another node of that role. */
 const withOtherNode: Move = async (user, random) => {
@@ -91,15 +93,42 @@ const otherMoves = [
   typed('L', '20', '100'),
 ];
 
+/** The first client of `replicas` writes and deletes the key A. */
+const usePresetKey: Move = async (user, random) =>
+  isStore(user) && hasClient(user) ? typed('p', 'put A 7', 'append A 1', 'get A')(user, random) : null;
+
+const changeMembers: Move = async (user, random) => {
+  const { logView } = user.cluster;
+  if (!isStore(user) || !hasClient(user) || logView === null) return null;
+  const members = currentConfiguration(logView)?.members.map(({ node }) => node) ?? [];
+  // The prompt refuses a change that does not fit the members.
+  const changes = [
+    ...[0, 1, 2].map((node) => `${members.some((member) => member === node) ? 'remove' : 'add'} r${node}`),
+    ...(members.length === 3 ? ['quorums 3+3', 'quorums 1+3'] : []),
+  ];
+  return members.length < 2 ? null : typed(':', ...changes.map((each) => `members ${each}`))(user, random);
+};
+
+const loseAtNode: Move = (user, random) =>
+  typed(':', ...nodesOf(user).map(({ label }) => `loss ${label} 80%`))(user, random);
+
+const harshMoves = [usePresetKey, usePresetKey, changeMembers, changeMembers, typed('L', '50', '80', '95'), loseAtNode];
+
 /** Longer than any wait for a working cluster, also in slow motion and under loss. */
 const patienceMs = 400_000;
 
 async function followWithMoves(name: string, seed: number, moves: readonly Move[]): Promise<void> {
   const random = seededRandom(seed);
-  const user = await openRun(name, { seed, isEarly: random.between(1, 4) === 1 });
+  // The preset's key matters only while its client is at work.
+  const isEarly = random.between(1, 4) === 1 || moves.includes(usePresetKey);
+  const user = await openRun(name, { seed, isEarly });
   const story: string[] = [];
   const check = (holds: boolean, rule: string): void => {
     if (!holds) expect.fail(`${rule}:\n${story.join('\n')}\n${user.row()}\n${user.secondRow()}`);
+  };
+  const checkRows = (): void => {
+    const isStandstill = /^ *(BLOCKED|NO QUORUM)/.test(user.secondRow());
+    check(!isStandstill || !/^Try \S+ Watch/.test(user.row()), 'there is nothing to watch in a standstill');
   };
   const hesitate = () => user.wait(pick([0, 0, 300, 1_500, 20_000], random));
   const movePercent = random.between(20, 80);
@@ -107,7 +136,9 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
   await hesitate();
   while (!user.row().startsWith('✓ Done')) {
     const row = user.row();
+    checkRows();
     check(story.push(row) < 150, 'obeying goes round in circles');
+    check(!row.includes('(p)') || story.filter((each) => each === row).length < 15, 'proposing goes round in circles');
     check(mayMiss || !row.startsWith('Missed'), 'a user who obeys has not missed anything');
     const { text = '', tickedText = '' } = user.store.state.tries ?? {};
     for (const each of [text, tickedText])
@@ -134,6 +165,7 @@ async function followWithMoves(name: string, seed: number, moves: readonly Move[
     const hasLost = (): boolean => deeds.length > 0 && user.cluster.typedValue?.outcome?.lostReason != null;
     for (let waitedMs = 0; user.row() === row && !hasLost(); waitedMs += 100 + waitedMs / 10) {
       check(waitedMs < patienceMs, 'obeying leads on');
+      checkRows();
       await user.wait(100 + waitedMs / 10);
     }
     const isBlocked = !wasBlocked && !user.cluster.isPaused && user.secondRow().includes('BLOCKED');
@@ -154,5 +186,10 @@ describe.each(presetsWithTries.map(({ name }) => name))('%s', (name) => {
 
   test.each(testSeeds(5))('after skips, pauses and other faults, obeying reaches Done (seed %i)', (seed) =>
     followWithMoves(name, seed, [...ordinaryMoves, ...hastyMoves, ...otherMoves]),
+  );
+
+  test.each(testSeeds(10))(
+    "after heavy loss, new members or the preset's keys, obeying reaches Done (seed %i)",
+    (seed) => followWithMoves(name, seed, [...harshMoves, atNode('X', isAlive), propose, key('J')]),
   );
 });

@@ -100,10 +100,13 @@ export function putAndGetLine(now: ClusterView, start: TryStart): string {
   if (isOwnValueRead(now, start)) return watching();
   const write = ownRequestsOf(now, start).findLast(({ text }) => verbAndKeyOf(text).verb !== 'get');
   const { verb, key } = verbAndKeyOf(write?.text);
-  // Only these leave a value for certain.
-  if (write === undefined || (verb !== 'put' && verb !== 'append'))
+  const isKeyRead = isRead(now) && verbAndKeyOf(now.typedCommand?.operation).key === key;
+  // Another client may have deleted the value.
+  const isGone = isKeyRead && now.typedCommand?.answer === quoteWord(null);
+  // Only these verbs leave a value for certain.
+  if (write === undefined || (verb !== 'put' && verb !== 'append') || isGone)
     return 'Propose "put B 1" (p). When it is answered, propose "get B".';
-  if (isRead(now) && isCommandWaiting(now) && verbAndKeyOf(now.typedCommand?.operation).key === key) return watching();
+  if (isKeyRead && isCommandWaiting(now)) return watching();
   const when = write.state === 'waiting' ? 'When it is answered,' : 'Now';
   return naming(write.text, (read) => `${when} propose ${read} (p).`);
 }
