@@ -199,6 +199,15 @@ describe('the row follows its user', () => {
     expect(unblockingStepOf({ ...facts, verdict: { ...facts.verdict, obstacle } })).toBe('skip this (J)');
   });
 
+  test('the second row asks for no value while a typed one waits', async () => {
+    const user = await played('run', 'kill a1 (X); p tea; wait; key K y; wait; key H');
+    while (user.cluster.chosenProposal === null) {
+      expect(user.secondRow()).not.toContain('press p');
+      await user.wait(500);
+    }
+    expect(user.cluster.chosenProposal.value).toBe('tea');
+  });
+
   test('a wiped disk leads to a new run', async () => {
     const user = await played('run3', 'kill a1 (X); key R y; wait');
     expect(user.row()).toBe('Try 1/6 First start again (S): a1 lost its disk.');
