@@ -199,6 +199,14 @@ describe('the row follows its user', () => {
     expect(unblockingStepOf({ ...facts, verdict: { ...facts.verdict, obstacle } })).toBe('skip this (J)');
   });
 
+  test('a replica that was added again promises under its own name', async () => {
+    const user = await played(
+      'replicas',
+      'p members remove r2; wait; p members add r2; wait; kill the LEADER (X); wait',
+    );
+    expect(user.secondRow()).toContain(': r1 and r2 promised it');
+  });
+
   test('the second row asks for no value while a typed one waits', async () => {
     const user = await played('run', 'kill a1 (X); p tea; wait; key K y; wait; key H');
     while (user.cluster.chosenProposal === null) {

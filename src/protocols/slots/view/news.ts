@@ -1,5 +1,6 @@
 /** The news of a log or a broadcast: who wants to lead, who leads, and what happens in which slot. */
 import type { Effect } from '../../../paxos/effect.js';
+import { nodesOfMemberIds } from '../../../paxos/members.js';
 import { isLogMessage, type Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { formatBallotIn, type ShownRun, wordingIn } from '../../../views/cluster/node-cells.js';
@@ -65,7 +66,7 @@ function changeOf(effect: Effect, record: StepRecord): Change | null {
     case 'scout':
       return { type: 'prepares', ballot: effect.ballot, wish: null, beatenBy: null };
     case 'adopted':
-      return { type: 'leads', ballot: effect.ballot, promises: effect.promises };
+      return { type: 'leads', ballot: effect.ballot, promises: nodesOfMemberIds(effect.promises) };
     case 'read-served':
       return { type: 'serves-read' };
     default:
