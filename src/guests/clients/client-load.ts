@@ -7,7 +7,7 @@ import type { MessageBody } from '../../schema/hosted-settings.js';
 import { formatList } from '../../views/words/words.js';
 import { type HostedClient, isSyntheticAnswer } from './clients.js';
 import type { FinalReadWatch } from '../check/final-read-watch.js';
-import { finalReadIntervalMs, repeatFinalReads, stableReadsDurationMs } from './final-reads.js';
+import { type FinalReadsEnd, finalReadIntervalMs, repeatFinalReads, stableReadsDurationMs } from './final-reads.js';
 import type { HostedRun } from '../programs/hosted-run.js';
 import type { NetworkParticipant } from '../programs/trace-reports.js';
 import type { HostedWorkload } from './workloads.js';
@@ -112,15 +112,12 @@ export class ClientLoad {
     return answers;
   }
 
-  /**
-   * Reads the nodes' state at the end of the run, so that the checker can detect lost writes. Resolves to false if the
-   * reads were ended before their time, although one of them is wrong.
-   */
-  async readFinalState(): Promise<boolean> {
+  /** Reads the nodes' state at the end of the run, so that the checker can detect lost writes. */
+  async readFinalState(): Promise<FinalReadsEnd | null> {
     const { finalRead } = this.#options.workload;
     if (finalRead !== null) return await this.#readUntilStable(finalRead);
     await this.#readOnce(await this.#waitForRecovery());
-    return true;
+    return null;
   }
 
   /**
@@ -161,7 +158,7 @@ export class ClientLoad {
   }
 
   /** Repeats the final read until all nodes give the same right answer twice in a row, or the time for it is up. */
-  #readUntilStable(request: MessageBody): Promise<boolean> {
+  #readUntilStable(request: MessageBody): Promise<FinalReadsEnd> {
     const { run, watch } = this.#options;
     let roundCount = 0;
     return repeatFinalReads({

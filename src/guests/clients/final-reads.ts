@@ -20,6 +20,9 @@ export type ReadRound = {
   readonly elapsedMs: number;
 };
 
+/** How the reads ended. 'wrong so far' proves nothing: they were ended before the nodes had had their time. */
+export type FinalReadsEnd = 'right' | 'unanswered' | 'wrong' | 'wrong so far';
+
 type FinalReads = {
   readonly watch: Pick<FinalReadWatch, 'hasFailed' | 'hasWrongRead'>;
   readonly nowMs: () => number;
@@ -30,14 +33,13 @@ type FinalReads = {
   readonly waitForNextRound: (round: ReadRound) => Promise<boolean>;
 };
 
-/** Resolves to false if the reads were ended before their time, although one of them is wrong. */
 export async function repeatFinalReads({
   watch,
   nowMs,
   recoveryMs = stableReadsDurationMs,
   readEveryNode,
   waitForNextRound,
-}: FinalReads): Promise<boolean> {
+}: FinalReads): Promise<FinalReadsEnd> {
   const beganMs = nowMs();
   let changedMs = beganMs;
   let before: readonly string[] = [];
@@ -54,8 +56,11 @@ export async function repeatFinalReads({
     };
     if (round.hasChanged) changedMs = atMs;
     const limitMs = round.hasError && !round.isAgreed ? recoveryMs : stableReadsDurationMs;
-    if (atMs - changedMs > limitMs || round.elapsedMs > unstableReadsTimeoutMs) return true;
-    if (watch.hasFailed || !(await waitForNextRound(round))) return !round.hasWrongRead;
+    const isTimeUp = atMs - changedMs > limitMs || round.elapsedMs > unstableReadsTimeoutMs;
+    if (isTimeUp || watch.hasFailed || !(await waitForNextRound(round))) {
+      if (round.hasWrongRead) return isTimeUp ? 'wrong' : 'wrong so far';
+      return round.hasError ? 'unanswered' : 'right';
+    }
     before = texts;
   }
 }

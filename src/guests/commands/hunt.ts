@@ -228,8 +228,7 @@ function reportFailure(
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
   printNotice(`the failing run is saved in ${file}; to repeat it, run: ${command}`);
-  if (!shortest.isReplayed)
-    printNotice('this failure happened, but a replay may not repeat it: it depends on timers or random numbers');
+  if (!shortest.isReplayed) printNotice('this failure happened, but it is not certain that a replay repeats it');
   if (shortest.played.some(({ command: { type } }) => type === 'kill'))
     printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
   return keepRecording(shortest, options, exitCodes.propertyViolated);

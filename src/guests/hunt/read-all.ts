@@ -2,7 +2,7 @@
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import type { FinalReadWatch } from '../check/final-read-watch.js';
 import { answerTimeoutMs, type HostedClient, isSyntheticAnswer } from '../clients/clients.js';
-import { finalReadIntervalMs, type ReadRound, repeatFinalReads } from '../clients/final-reads.js';
+import { type FinalReadsEnd, finalReadIntervalMs, type ReadRound, repeatFinalReads } from '../clients/final-reads.js';
 import type { HostedWorkload } from '../clients/workloads.js';
 import type { HuntedCluster, HuntedNode, InFlight } from './hunted-cluster.js';
 import { guessedSettleMs, type Timing } from './timing.js';
@@ -27,7 +27,9 @@ export type PendingRead = { readonly client: HostedClient; answer: MessageBody |
  * schedule ends soon after the nodes have caught up.
  */
 const pauseShare = 1 / 4;
-/** The longest time for which messages are delivered in one go, since some programs never stop sending. */
+/** At most this many messages are delivered in one go, since some programs never stop sending. */
+const deliveriesMax = 5_000;
+/** A set or a counter is read again, so its deliveries can end by the clock. Other verdicts must not depend on it. */
 const deliveriesMsMax = 500;
 
 export class ReadAll {
@@ -44,13 +46,12 @@ export class ReadAll {
     this.#options = options;
   }
 
-  /** Resolves to false if the reads were ended before their time, although one of them is wrong. */
-  async readFinalState({ finalRead, lastRequests }: HostedWorkload): Promise<boolean> {
+  async readFinalState({ finalRead, lastRequests }: HostedWorkload): Promise<FinalReadsEnd | null> {
     const { cluster, watch, onNextRound } = this.#options;
     await this.#deliverAll();
     if (finalRead === null) {
       for (const request of lastRequests()) await this.#readEveryNode(request);
-      return true;
+      return null;
     }
     return await repeatFinalReads({
       watch,
@@ -88,7 +89,8 @@ export class ReadAll {
   }
 
   async #readEveryNode(request: MessageBody): Promise<readonly MessageBody[]> {
-    const { cluster, watch, read } = this.#options;
+    const { cluster, timing, watch, read } = this.#options;
+    const sinceMs = performance.now();
     const freeClient = (): HostedClient | undefined => cluster.clients.find(({ isFree }) => isFree);
     const reads: PendingRead[] = [];
     for (const node of cluster.nodes) {
@@ -103,7 +105,10 @@ export class ReadAll {
     }
     await this.#waitForAnswers(reads);
     const answers = reads.map(({ answer }) => answer).filter((answer) => answer !== null);
-    return watch.isConverging ? answers : answers.filter((answer) => !isSyntheticAnswer(answer));
+    if (!watch.isConverging) return answers.filter((answer) => !isSyntheticAnswer(answer));
+    if (!answers.some(isSyntheticAnswer))
+      timing.longestSettleMs = Math.max(timing.longestSettleMs, performance.now() - sinceMs);
+    return answers;
   }
 
   /** Only a set or a counter is judged by these answers, so only its clients wait for them. */
@@ -131,10 +136,10 @@ export class ReadAll {
 
   /** Delivers until no message is in flight. If we are behind, that may never be, and `isEnough` ends it too. */
   async #deliverAll(isEnough = (): boolean => true): Promise<void> {
-    const { cluster, deliver } = this.#options;
+    const { cluster, watch, deliver } = this.#options;
     const untilMs = performance.now() + deliveriesMsMax;
-    while (cluster.inFlight.length > 0 && !cluster.isOver) {
-      const isLate = performance.now() > untilMs;
+    for (let count = 0; count < deliveriesMax && cluster.inFlight.length > 0 && !cluster.isOver; count++) {
+      const isLate = watch.isConverging && performance.now() > untilMs;
       this.#isBehind ||= isLate;
       await deliver(cluster.inFlight.splice(0, this.#isBehind ? cluster.inFlight.length : 1));
       if (isLate || (this.#isBehind && isEnough())) return;

@@ -17,8 +17,8 @@ export const scheduleMsFor = (longestPauseMs: number): number => Math.max(5_000,
 
 /** What has been seen of the programs' timers. A search keeps one for all its schedules, and a replay has its own. */
 export type Timing = {
-  /** Whether wrong final reads may be given up early. A failure that rests on this is only a suspicion. */
-  readonly mayGuess: boolean;
+  /** Whether waits may be cut short, as in a search. A failure that rests on this is only a suspicion. */
+  mayGuess: boolean;
   /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
   patienceMs: number;
   /**
@@ -26,10 +26,12 @@ export type Timing = {
    * no idle program has sent a message yet.
    */
   longestPauseMs: number;
-  /** The longest time that the final reads have taken to become right. */
+  /** The longest time that the final reads have taken to be answered, or to become right. */
   longestSettleMs: number;
   /** Whether nodes that disagreed have once stayed silent for all of `patienceMs`. */
   hasWaitedInVain: boolean;
+  /** The kinds of start at which a node has waited for a message before it answered `init`. */
+  readonly waitingStarts: Set<'first start' | 'restart'>;
 };
 
 /** Returns the timing of a replay, which knows nothing about the programs yet. */
@@ -39,6 +41,7 @@ export const unknownTiming = (): Timing => ({
   longestPauseMs: 0,
   longestSettleMs: 0,
   hasWaitedInVain: false,
+  waitingStarts: new Set(),
 });
 
 /** Enough for a few rounds of reads, so that a stale read of `seq-kv` raises no suspicion. */

@@ -482,12 +482,12 @@ class HostedSession {
       if (node.program === null || node.program.requestedEnd !== null) await this.#restart(node, false);
     }
     await this.#load.waitForAnswers();
-    const areReadsFinal = await this.#load.readFinalState();
+    const readsEnd = await this.#load.readFinalState();
     if (this.#run.isClosed) return;
     this.#run.journalBuffer.flush();
     const cost = this.#cost.cost();
     if (cost !== null) this.#run.record({ kind: 'note', level: 'info', text: runCostSentence(cost), cost });
     this.#run.finish('the clients have finished');
-    if (!areReadsFinal) this.#run.endReason = `${cutOffTag}${failedEarlierReason}`;
+    if (readsEnd === 'wrong so far') this.#run.endReason = `${cutOffTag}${failedEarlierReason}`;
   }
 }

@@ -41,25 +41,25 @@ async function readCounter(counterOf: (node: number, atMs: number) => number | n
     watch,
   } as never);
   load.fulfilledCount = 2;
-  const areFinal = await load.readFinalState();
-  return { seconds: nowMs / 1_000, areFinal };
+  const end = await load.readFinalState();
+  return { seconds: nowMs / 1_000, end };
 }
 
-test.each<[string, Parameters<typeof readCounter>[0], number]>([
-  ['right answers', () => 1_000, 0.5],
-  ['an old value on all nodes, which catch up', (_, atMs) => (atMs < 9_000 ? 500 : 1_000), 9.5],
-  ['an old value on all nodes, for ever', () => 500, 10.5],
-  ['an old value on one node', (node) => (node === 0 ? 1_000 : 500), 10.5],
-  ['an old value that changes once', (_, atMs) => (atMs < 8_000 ? 0 : 500), 18.5],
-  ['answers that never stop changing', (_, atMs) => atMs / 500, 60.5],
-  ['errors of all nodes, which recover', (_, atMs) => (atMs < 3_000 ? null : 1_000), 3.5],
-  ['errors of one node', (node) => (node === 0 ? 1_000 : null), 30.5],
-])('with %s, the last reads are judged', async (_name, counterOf, seconds) => {
-  expect(await readCounter(counterOf)).toEqual({ seconds, areFinal: true });
+test.each<[string, Parameters<typeof readCounter>[0], number, string]>([
+  ['right answers', () => 1_000, 0.5, 'right'],
+  ['an old value on all nodes, which catch up', (_, atMs) => (atMs < 9_000 ? 500 : 1_000), 9.5, 'right'],
+  ['an old value on all nodes, for ever', () => 500, 10.5, 'wrong'],
+  ['an old value on one node', (node) => (node === 0 ? 1_000 : 500), 10.5, 'wrong'],
+  ['an old value that changes once', (_, atMs) => (atMs < 8_000 ? 0 : 500), 18.5, 'wrong'],
+  ['answers that never stop changing', (_, atMs) => atMs / 500, 60.5, 'wrong'],
+  ['errors of all nodes, which recover', (_, atMs) => (atMs < 3_000 ? null : 1_000), 3.5, 'right'],
+  ['errors of one node', (node) => (node === 0 ? 1_000 : null), 30.5, 'unanswered'],
+])('with %s, the last reads are judged', async (_name, counterOf, seconds, end) => {
+  expect(await readCounter(counterOf)).toEqual({ seconds, end });
 });
 
 test('after a crash or a violation, the reads end at once, and old values are not judged', async () => {
-  expect(await readCounter(() => 500, [[0, crash]])).toEqual({ seconds: 0, areFinal: false });
-  expect(await readCounter((node) => (node === 0 ? 500 : 2_000))).toEqual({ seconds: 0, areFinal: false });
-  expect(await readCounter(() => 1_000, [[0, crash]])).toEqual({ seconds: 0, areFinal: true });
+  expect(await readCounter(() => 500, [[0, crash]])).toEqual({ seconds: 0, end: 'wrong so far' });
+  expect(await readCounter((node) => (node === 0 ? 500 : 2_000))).toEqual({ seconds: 0, end: 'wrong so far' });
+  expect(await readCounter(() => 1_000, [[0, crash]])).toEqual({ seconds: 0, end: 'right' });
 });

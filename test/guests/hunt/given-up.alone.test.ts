@@ -25,7 +25,6 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
   HuntedCluster: class {
     failure = null;
     start = async () => null;
-    hasWrongRead = () => false;
     close = async () => {};
     finish() {
       const hasGivenUp = ++ends.count === ends.givenUpAt;

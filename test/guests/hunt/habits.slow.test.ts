@@ -52,6 +52,12 @@ describe.concurrent('the final reads', () => {
     expect((await run('check', recording)).stdout).not.toContain('VIOLATED');
   });
 
+  test('a transaction gets all its messages, however slow the node is', async () => {
+    const file = fileNamed('schedule.txt');
+    writeFileSync(file, 'cluster nodes=1 workload=txn-list-append\nread-all\n');
+    expect((await run('hunt', '--bin', bin, '--replay', file)).stdout).toContain('nothing-invented is violated');
+  });
+
   test('in lin-kv, every node is asked for the keys in use', async () => {
     const styles = bin.replace('habits.mjs', 'styles.mjs');
     const file = fileNamed('schedule.txt');
@@ -80,9 +86,25 @@ describe.concurrent('the start of a node', () => {
     expect(code).toBe(0);
   });
 
-  test('the messages of a node that answers at once are left to the schedule', async () => {
-    const steps = ['lose n0->n1 greeting', 'kill n1', 'restart n1', 'lose n1->n0 greeting', 'lose n1->n0 greeting'];
-    expect((await replay(2, steps, 'greets-at-start')).stderr).not.toContain('skipped');
+  test.each(['greets-at-start', 'greets-and-sleeps'])(
+    'the messages of a node that %s are left to the schedule',
+    async (habit) => {
+      const steps = ['lose n0->n1 greeting', 'kill n1', 'restart n1', 'lose n1->n0 greeting', 'lose n1->n0 greeting'];
+      expect((await replay(2, steps, habit)).stderr).not.toContain('skipped');
+    },
+  );
+
+  test('a node that still hangs when its peers are back has failed', async () => {
+    const steps = ['kill n0', 'kill n1', 'restart n0', 'restart n1'];
+    const { stdout } = await replay(2, steps, 'asks-and-hangs-after-restart');
+    expect(stdout).toContain('crash is violated: after a restart, n0 did not answer');
+  });
+
+  test('a node whose question was lost has not failed', async () => {
+    const steps = ['kill n0', 'kill n1', 'restart n0', 'lose n0->n1 hello', 'restart n1', 'read-all'];
+    const { code, stdout } = await replay(2, steps, 'waits-for-peers');
+    expect(stdout).toContain('not judged: the checker cannot tell whether n0 kept its data');
+    expect(code).toBe(0);
   });
 
   test('a node that hangs after a restart has failed', async () => {
@@ -98,6 +120,12 @@ describe.concurrent('a search', () => {
     const words = ['-w', 'g-set', '--node-count', '1', '--faults', 'none', '--time-limit', '4', '--out', out];
     expect((await run('hunt', '--bin', bin, ...words, '--', 'ignores-second-init')).code).not.toBe(1);
     expect(existsSync(out)).toBe(false);
+  });
+
+  test('shrinks lost data, although reads are answered on a timer', async () => {
+    const words = ['-w', 'g-set', '--node-count', '2', '--faults', 'none', '--out', fileNamed('found.txt'), '--json'];
+    const { stdout } = await run('hunt', '--bin', bin, ...words, '--', 'reads-slowly', 'n1');
+    expect(JSON.parse(stdout)).toMatchObject({ violation: { property: 'nothing-lost' }, steps: { length: 2 } });
   });
 
   test.each(['100', '1500'])('saves a file that fails in a replay, with a timer of %s ms', async (delay) => {
