@@ -5,7 +5,7 @@ import { answerTimeoutMs, type HostedClient, isSyntheticAnswer } from '../client
 import { type FinalReadsEnd, finalReadIntervalMs, type ReadRound, repeatFinalReads } from '../clients/final-reads.js';
 import type { HostedWorkload } from '../clients/workloads.js';
 import type { HuntedCluster, HuntedNode, InFlight } from './hunted-cluster.js';
-import { guessedSettleMs, type Timing } from './timing.js';
+import { guessedSettleMs, patienceMsFor, type Timing } from './timing.js';
 
 type ReadAllOptions = {
   readonly cluster: HuntedCluster;
@@ -82,7 +82,7 @@ export class ReadAll {
     const { cluster, timing, waitForOutput } = this.#options;
     if (isAgreed || !hasChanged || cluster.isOver) return false;
     if (timing.hasWaitedInVain && timing.longestPauseMs === 0) return false;
-    const isHeard = await waitForOutput(timing.patienceMs, performance.now());
+    const isHeard = await waitForOutput(patienceMsFor(timing), performance.now());
     if (isHeard) await this.#deliverAll();
     else timing.hasWaitedInVain = true;
     return isHeard;

@@ -4,10 +4,11 @@
 export const timerMsMax = 10_000;
 
 /**
- * Returns how long to wait for a timer. `longestPauseMs` is the longest time that the programs were seen to stay idle
- * before one of them sent a message.
+ * Returns how long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. A search
+ * goes by the timers that it has seen.
  */
-export const patienceMsFor = (longestPauseMs: number): number => Math.min(timerMsMax, 4 * longestPauseMs);
+export const patienceMsFor = ({ mayGuess, longestPauseMs }: Timing): number =>
+  mayGuess && longestPauseMs > 0 ? Math.min(timerMsMax, 4 * longestPauseMs) : timerMsMax;
 
 /**
  * Returns the time limit of one schedule. It is needed because programs send heartbeats forever. It leaves room for an
@@ -19,8 +20,6 @@ export const scheduleMsFor = (longestPauseMs: number): number => Math.max(5_000,
 export type Timing = {
   /** Whether waits may be cut short, as in a search. A failure that rests on this is only a suspicion. */
   mayGuess: boolean;
-  /** How long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. */
-  patienceMs: number;
   /**
    * The longest pause so far, from when all programs were idle until one of them sent a message on its own. It is 0 if
    * no idle program has sent a message yet.
@@ -28,7 +27,7 @@ export type Timing = {
   longestPauseMs: number;
   /** The longest time that the final reads have taken to be answered, or to become right. */
   longestSettleMs: number;
-  /** Whether nodes that disagreed have once stayed silent for all of `patienceMs`. */
+  /** Whether nodes that disagreed have once stayed silent for as long as we waited. */
   hasWaitedInVain: boolean;
   /** The kinds of start at which a node has waited for a message before it answered `init`. */
   readonly waitingStarts: Set<'first start' | 'restart'>;
@@ -37,7 +36,6 @@ export type Timing = {
 /** Returns the timing of a replay, which knows nothing about the programs yet. */
 export const unknownTiming = (): Timing => ({
   mayGuess: false,
-  patienceMs: timerMsMax,
   longestPauseMs: 0,
   longestSettleMs: 0,
   hasWaitedInVain: false,
