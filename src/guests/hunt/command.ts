@@ -35,6 +35,9 @@ export type HuntStep = {
 
 export type PlayedCommand = HuntStep & { readonly answer: readonly string[] };
 
+/** Stands between the first and the last round of `read-all`. It is a comment, which every release skips. */
+export const lastRoundLine = '# the nodes were read again; the last time:';
+
 /** The workload and the size of the cluster that a schedule is for. */
 export type HuntSetting = { readonly workload: string; readonly nodeCount: number };
 
