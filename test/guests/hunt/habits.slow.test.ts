@@ -58,6 +58,13 @@ describe.concurrent('the final reads', () => {
     expect((await run('hunt', '--bin', bin, '--replay', file)).stdout).toContain('nothing-invented is violated');
   });
 
+  test('in lin-kv, a read without an answer does not keep its client', async () => {
+    const file = fileNamed('schedule.txt');
+    const write = 'ask c1->n0 {"type":"write","key":9,"value":1}';
+    writeFileSync(file, `cluster nodes=1 workload=lin-kv\n${write}\nread-all\n${write}\n`);
+    expect((await run('hunt', '--bin', bin, '--replay', file, '--', 'never-reads')).stderr).not.toContain('skipped');
+  });
+
   test('in lin-kv, every node is asked for the keys in use', async () => {
     const styles = bin.replace('habits.mjs', 'styles.mjs');
     const file = fileNamed('schedule.txt');
