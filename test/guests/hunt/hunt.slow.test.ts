@@ -148,6 +148,7 @@ describe.runIf(isLong)('a long search', () => {
     expect(stderr).toContain('your program is not deterministic');
     expect(stdout).toContain('agreement is violated: ');
     expect(code).toBe(1);
+    expect((await hunt('leader.mjs', '--replay', path.join(folder, 'leader.txt'))).code).toBe(1);
   });
 
   test('a bug that needs a second election is found, although elections take seconds', async () => {
