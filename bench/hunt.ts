@@ -1,6 +1,6 @@
 /**
- * Times `hunt` beside another build: `npm run bench -- hunt OTHER/dist/main.js [SEEDS] [FILTER]`. For a wrong program it
- * measures the whole command, which finds and shrinks the bug. For a correct one it counts the schedules.
+ * Times `hunt` beside another build: `npm run bench -- hunt OTHER/dist/main.js [SEEDS] [FILTER]`. For a wrong program
+ * it measures the whole command, which finds and shrinks the bug. For a correct one it counts the schedules.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -3,11 +3,11 @@
  * those messages. So they are delivered unasked, but only while such a node is idle: the messages of a node that
  * answers without them stay in flight.
  */
-import type { HuntedCluster, HuntedNode, InFlight } from './hunted-cluster.js';
+import type { ClusterState, HuntedNode, InFlight } from './cluster-state.js';
 import { type Timing, unseenTimerMs } from './timing.js';
 
 type NodeStart = {
-  readonly cluster: HuntedCluster;
+  readonly cluster: ClusterState;
   /** The nodes that were just sent `init`. */
   readonly nodes: readonly HuntedNode[];
   /** The messages that were in flight before. They belong to the schedule. */

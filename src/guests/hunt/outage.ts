@@ -4,7 +4,8 @@
  */
 import type { Random } from '../../faults/random.js';
 import type { HuntCommand } from './command.js';
-import type { HuntedCluster, InFlight } from './hunted-cluster.js';
+import type { InFlight } from './cluster-state.js';
+import type { HuntedCluster } from './hunted-cluster.js';
 
 export type Outage = {
   readonly cluster: HuntedCluster;

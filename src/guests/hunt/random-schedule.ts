@@ -7,7 +7,8 @@
 import type { Random } from '../../faults/random.js';
 import type { HostedWorkload } from '../clients/workloads.js';
 import type { HuntCommand, PlayedCommand } from './command.js';
-import type { HuntedCluster, InFlight } from './hunted-cluster.js';
+import type { InFlight } from './cluster-state.js';
+import type { HuntedCluster } from './hunted-cluster.js';
 import { playOutage } from './outage.js';
 import { scheduleMsFor } from './timing.js';
 import type { HuntFault } from '../../schema/hosted-settings.js';
@@ -141,8 +142,8 @@ export async function playRandomSchedule(
     if (!(isBusy && sparesBusyNodes) && isLucky(isBusy ? 8 : 2)) await kill(node, now);
   };
   /**
-   * Kills a node right after it has answered a client, about once in a schedule, and later asks it again. This exposes a
-   * program that forgets what it has acknowledged, also if it never talks to a peer.
+   * Kills a node right after it has answered a client, about once in a schedule, and later asks it again. This exposes
+   * a program that forgets what it has acknowledged, also if it never talks to a peer.
    */
   const killAfterAnswering = async (now: number): Promise<void> => {
     const node = cluster.answerer;

@@ -4,11 +4,11 @@ import type { FinalReadWatch } from '../check/final-read-watch.js';
 import { answerTimeoutMs, type HostedClient, isSyntheticAnswer } from '../clients/clients.js';
 import { type FinalReadsEnd, finalReadIntervalMs, type ReadRound, repeatFinalReads } from '../clients/final-reads.js';
 import type { HostedWorkload } from '../clients/workloads.js';
-import type { HuntedCluster, HuntedNode, InFlight } from './hunted-cluster.js';
+import type { ClusterState, HuntedNode, InFlight } from './cluster-state.js';
 import { guessedSettleMs, patienceMsFor, type Timing } from './timing.js';
 
 type ReadAllOptions = {
-  readonly cluster: HuntedCluster;
+  readonly cluster: ClusterState;
   readonly timing: Timing;
   readonly watch: FinalReadWatch;
   /** Sends the request, and resolves once the node has handled it. The answer may come later, or never. */

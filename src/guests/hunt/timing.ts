@@ -4,8 +4,8 @@
 export const timerMsMax = 10_000;
 
 /**
- * Returns how long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. A search
- * goes by the timers that it has seen.
+ * Returns how long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. A
+ * search goes by the timers that it has seen.
  */
 export const patienceMsFor = ({ mayGuess, longestPauseMs }: Timing): number =>
   mayGuess && longestPauseMs > 0 ? Math.min(timerMsMax, 4 * longestPauseMs) : timerMsMax;
