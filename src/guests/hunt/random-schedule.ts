@@ -43,7 +43,7 @@ const outageCommandsMax = 5_000;
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
-/** A schedule that has this many kills gets none after an answer. A restart is slow, and few bugs need more. */
+/** After this many kills, an answer leads to a kill only of a node that has had none. A restart is slow. */
 const killsEnough = 2;
 /** Errors that are the result of a request ("key does not exist", "precondition failed"), rather than a refusal. */
 const resultErrorCodes: ReadonlySet<unknown> = new Set([20, 22]);
@@ -61,11 +61,11 @@ export async function playRandomSchedule(
   const played: PlayedCommand[] = [];
   const sinceMs = performance.now();
   let refusedRequests = 0;
-  let killCount = 0;
+  const killed: string[] = [];
   const play = async (command: HuntCommand): Promise<boolean> => {
     const step = await cluster.perform(command);
     if (step !== null) played.push(step);
-    if (step?.command.type === 'kill') killCount++;
+    if (step?.command.type === 'kill') killed.push(step.command.node);
     for (const { client, request, answer } of cluster.answered.splice(0)) {
       workload.observeAnswer(request, answer, client);
       if (answer.type === 'error' && !resultErrorCodes.has(answer.code)) refusedRequests++;
@@ -147,7 +147,8 @@ export async function playRandomSchedule(
    */
   const killAfterAnswering = async (now: number): Promise<void> => {
     const node = cluster.answerer;
-    if (!hasKill || node === null || cluster.failure !== null || killCount >= killsEnough) return;
+    if (!hasKill || node === null || cluster.failure !== null) return;
+    if (killed.length >= killsEnough && killed.includes(node)) return;
     if ((waitingFor(node) > 0 && sparesBusyNodes) || !isLucky(requestCount)) return;
     const due = await kill(node, now);
     if (due !== null) planRequest(due, node);

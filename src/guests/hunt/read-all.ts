@@ -50,10 +50,7 @@ export class ReadAll {
     const { cluster, watch, onNextRound } = this.#options;
     await this.#deliverAll();
     if (finalRead === null) {
-      const freeBefore = cluster.clients.filter(({ isFree }) => isFree);
       for (const request of lastRequests()) await this.#readEveryNode(request);
-      // Later steps may need these clients.
-      for (const client of freeBefore) client.giveUp();
       return null;
     }
     return await repeatFinalReads({

@@ -65,6 +65,13 @@ describe.concurrent('the final reads', () => {
     expect((await run('hunt', '--bin', bin, '--replay', file, '--', 'never-reads')).stderr).not.toContain('skipped');
   });
 
+  test('in lin-kv, an answer that comes after read-all is still checked', async () => {
+    const file = fileNamed('schedule.txt');
+    const write = 'ask c1->n0 {"type":"write","key":9,"value":1}';
+    writeFileSync(file, `cluster nodes=1 workload=lin-kv\n${write}\nread-all\nwait\n`);
+    expect((await run('hunt', '--bin', bin, '--replay', file, '--', 'reads-slowly')).code).toBe(1);
+  });
+
   test('in lin-kv, every node is asked for the keys in use', async () => {
     const styles = bin.replace('habits.mjs', 'styles.mjs');
     const file = fileNamed('schedule.txt');
