@@ -198,6 +198,14 @@ export async function playRandomSchedule(
     if (hasKill && hasSent) await killAfterSending(to, now);
     await killAfterAnswering(now);
   }
+  // A set or a counter may answer at once, and tell its peers on a timer. No client waits for those messages, so they
+  // would all be sent during `read-all`, which loses none.
+  if (isTimed && lossPercent > 0 && cluster.isConverging && !cluster.isOver && !isOver()) {
+    const before = new Set(cluster.inFlight);
+    await play({ type: 'wait' });
+    for (const { from, to, words } of cluster.inFlight.filter((each) => !before.has(each)))
+      if (!cluster.isOver && !isLucky(4)) await play({ type: 'lose', from, to, words });
+  }
   if (isCut) {
     for (const node of names)
       if (cluster.failure === null && !cluster.isUp(node)) await play({ type: 'restart', node });

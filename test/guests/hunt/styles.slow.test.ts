@@ -75,12 +75,22 @@ describe.concurrent('a wrong program fails', () => {
     if (converging.includes(workload)) expect(steps).toEqual(['ask', 'read-all']);
   });
 
-  test.each(['once', 'once-with-heartbeats'])('a broadcast that does not retry: %s', async (style) => {
-    const { steps } = await findAndReplay('broadcast', style, 'nothing-lost', '--node-count', '2', '--faults', 'loss');
-    // A step takes the oldest message of its type, so a heartbeat may have to go first.
-    expect(steps?.length).toBeLessThanOrEqual(style === 'once' ? 3 : 8);
-    expect(steps).toContain('lose');
-  });
+  test.each(['once', 'once-with-heartbeats', 'once-in-batches'])(
+    'a broadcast that does not retry: %s',
+    async (style) => {
+      const { steps } = await findAndReplay(
+        'broadcast',
+        style,
+        'nothing-lost',
+        '--node-count',
+        '2',
+        '--faults',
+        'loss',
+      );
+      if (style === 'once') expect(steps).toEqual(['ask', 'lose', 'read-all']);
+      expect(steps).toContain('lose');
+    },
+  );
 
   test.each([
     ['lin-kv', 'linearizability', ['ask', 'kill', 'restart', 'ask']],
