@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
 import { currentLayout, footerRowsFor } from '../../src/tui/panes/layout.js';
-import { unblockingStepOf } from '../../src/tui/state/tries.js';
+import { unblockingStepOf } from '../../src/tui/state/unblocking-step.js';
 import { isAlive } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
 import { deedsOf, obey, obeyAll, openRun, type User } from './try-user.js';

@@ -4,9 +4,6 @@ import type { Preset } from '../../schema/preset.js';
 import { type ClusterView, isAlive, type NodeView } from '../../views/trace/node-view.js';
 import type { TypedCommand } from '../../views/trace/typed-request.js';
 import type { Narration } from '../../timeline/narration.js';
-import { headlineOf, isStandstill } from '../picture/headline.js';
-import type { RunFacts } from './facts.js';
-import { isAnyFaultInForce } from './faults-in-force.js';
 
 /** One thing that the user must do before a line's deed, such as "restart p2 (r)". Null if there is none. */
 export type FirstStep = string | null;
@@ -70,12 +67,6 @@ export const tryTextWidthMax = 62;
 const tickShownMs = 2_500;
 
 export const endFaults = 'end the faults (H)';
-
-/** Null unless the second row says BLOCKED or NO QUORUM of the present. */
-export function unblockingStepOf(facts: RunFacts): FirstStep {
-  if (facts.viewedEvent?.isPast === true || !isStandstill(headlineOf(facts).state)) return null;
-  return isAnyFaultInForce(facts) ? endFaults : 'skip this (J)';
-}
 
 export const tryPlanOf = (preset: Preset, presets: readonly NamedTryPlan[]): TryPlan | undefined =>
   presets.find(({ name, tryPlan }) => tryPlan !== undefined && name === preset.name)?.tryPlan;
