@@ -1,5 +1,11 @@
 /** The picture on the screen: its marks, its sizes, its keys, and when it is drawn. */
-import { type EventLogLine, info, standingAlone, textWithSubject } from '../../../src/views/sentences/sentence.js';
+import {
+  type EventLogLine,
+  fault,
+  info,
+  standingAlone,
+  textWithSubject,
+} from '../../../src/views/sentences/sentence.js';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { noFault } from '../../../src/faults/settings.js';
@@ -295,4 +301,22 @@ test.each([
     return { id, event: id, atMs: id, node: nodeId(Number(label[1])), label, ...sentence };
   });
   expect(mergeLikeLines(lines).map(textWithSubject)).toEqual(expected);
+});
+
+test.each([
+  ['0 c5 learns, 1200 c6 learns', ['1200 each of c5 and c6 learns']],
+  ['0 p0 waits, 900 p0 waits', ['900 p0 waits, twice']],
+  ['0 a1 votes, 10 a1 syncs, 20 a2 votes', ['10 a1 syncs', '20 each of a1 and a2 votes']],
+  ['0 a1 votes, 10 a1 syncs, 61 a2 votes', ['0 a1 votes', '10 a1 syncs', '61 a2 votes']],
+  ['20 a1 votes, 10 a2 votes', ['20 each of a1 and a2 votes']],
+  ['0 a1 dies, 3000 a2 dies', ['0 a1 dies', '3000 a2 dies']],
+  ['0 a1 dies, 3000 a1 dies', ['0 a1 dies', '3000 a1 dies']],
+  ['0 a1 dies, 60 a2 dies, 61 a3 dies', ['60 each of a1 and a2 dies', '61 a3 dies']],
+])('a merged line of the log is true at its time, and faults merge only in a burst: %s', (told, expected) => {
+  const lines = told.split(', ').map((line, id): EventLogLine => {
+    const [atMs, label = '', text = ''] = line.split(' ');
+    const sentence = text === 'dies' ? fault(info(text)) : info(text);
+    return { id, event: id, atMs: Number(atMs), node: nodeId(Number(label[1])), label, ...sentence };
+  });
+  expect(mergeLikeLines(lines).map((line) => `${line.atMs} ${textWithSubject(line)}`)).toEqual(expected);
 });
