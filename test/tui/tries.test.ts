@@ -3,6 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
 import { currentLayout, footerRowsFor } from '../../src/tui/panes/layout.js';
+import { nodeOf } from '../../src/tui/state/facts.js';
+import { selectedMessage } from '../../src/tui/state/selected-message.js';
 import { unblockingStepOf } from '../../src/tui/state/unblocking-step.js';
 import { isAlive } from '../../src/views/trace/node-view.js';
 import { testSeeds } from '../seeds.js';
@@ -89,6 +91,24 @@ describe.each(presetsWithTries)('$name', ({ name, thingsToTry, tryPlan: { things
   });
 });
 
+test.each([
+  ['run2', 'obey 2', 'enter'],
+  ['run2', 'obey 2; key J', 'enter'],
+  ['run3', 'obey 4', 'backspace'],
+  ['run3', 'obey 4; key J', 'backspace'],
+  ['replicas', 'obey 5', 'enter'],
+])('in %s after "%s", Down from the node that the row names reaches the accept', async (name, moves, key) => {
+  const user = await played(name, moves);
+  const [, receiver, sender = ''] = /accept for (\w+) \(Down from (\w+)/.exec(user.row()) ?? expect.fail(user.row());
+  expect(user.row().toLowerCase()).toContain(`${key}).`);
+  user.store.dispatch({ type: 'tick', nowMs: 10_000 });
+  expect(user.footer()[0]).toContain(`${user.row()}  `);
+  const receiverNow = () => nodeOf(user.store.facts, selectedMessage(user.store.state, user.store.facts)?.to ?? null);
+  await user.pressAt(sender, 'down');
+  while (receiverNow() !== null && receiverNow()?.label !== receiver) await user.press('down');
+  expect(receiverNow()?.label).toBe(receiver);
+});
+
 describe('the row follows its user', () => {
   const toPhase2 = 'step (Right) until';
 
@@ -105,7 +125,7 @@ describe('the row follows its user', () => {
     ['run3', 'kill a3 (X)', 'Try 1/6 With a3 dead, propose (p): two votes suffice.'],
     ['run3', 'kill a3 (X); p 7; wait', 'Try 2/6 Select a1, kill it (X), and propose (p): nothing is decided.'],
     ['run3', 'kill a3 (X); p 7; wait; obey', 'Try 3/6 Select a1, restart it (r)'],
-    ['run3', 'obey 2; restart a1 (r); wait; obey', "Try 5/6 Select p0's accept for a1 (Up, Down), and drop it"],
+    ['run3', 'obey 2; restart a1 (r); wait; obey', "Try 5/6 Select p0's accept for a1 (Down from p0), drop it"],
     ['multicast', 'obey 2; kill l1 (X)', 'Try 3/4 With l1 dead, propose (p): only l2 learns.'],
     ['multicast', 'obey 2; kill l1 (X); p tea; wait', 'Try 4/4 Select l1, restart it (r)'],
     ['run2', 'obey 2; deliver the accept for a3', 'Try 4/7 Drop the accepts for a4 and a5 (Backspace, twice).'],

@@ -128,11 +128,11 @@ const phrases: readonly (readonly [RegExp, Deed])[] = [
   [/propose ["']((?:put|get) .*?)["'](?= \(p\)|: |\.$)/gi, (user, operation = '') => user.type('p', operation)],
   [/when it is answered/gi, (user) => user.wait()],
   [
-    /select \w+'s accept for (\w+) \(Up, Down\), (?:and )?deliver it|deliver the accept for (\w+)/gi,
+    /select \w+'s accept for (\w+) \(Down from \w+\), (?:and )?deliver it|deliver the accept for (\w+)/gi,
     eachAccept('enter'),
   ],
   [
-    /select \w+'s accept for (\w+) \(Up, Down\), (?:and )?drop it|drop the accepts? for (\w+(?: and \w+)?)/gi,
+    /select \w+'s accept for (\w+) \(Down from \w+\), (?:and )?drop it|drop the accepts? for (\w+(?: and \w+)?)/gi,
     eachAccept('backspace'),
   ],
   [/step \(Right\)(?! until| to)/gi, (user) => user.press('right')],

@@ -189,7 +189,7 @@ function surplusOf(now: ClusterView): readonly NodeView[] {
 }
 
 export const stepToOneVote = (now: ClusterView): FirstStep =>
-  dropOf(surplusOf(now)[0]) ?? (hasVotes(now) ? null : 'step (Right)');
+  dropOf(surplusOf(now)[0], now) ?? (hasVotes(now) ? null : 'step (Right)');
 
 export function oneVoteLine(now: ClusterView): string {
   const [surplus] = surplusOf(now);

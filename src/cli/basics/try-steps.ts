@@ -86,8 +86,17 @@ const keyStep =
 export const restartOf = keyStep('restart', 'r');
 export const killOf = keyStep('kill', 'X');
 const resumeOf = keyStep('resume', 'z');
-export const dropOf = keyStep('drop the accept for', 'Backspace');
-const deliveryOf = keyStep('deliver the accept for', 'Enter');
+
+/** In the order of selection, a waiting message follows its sender. */
+const wayToAccept = (now: ClusterView): string => `Down from ${acceptsOf(now).sender?.label}`;
+
+const acceptStep =
+  (verb: string, key: string) =>
+  (receiver: NodeView | undefined, now: ClusterView): FirstStep =>
+    receiver === undefined ? null : `${verb} the accept for ${receiver.label} (${wayToAccept(now)}, then ${key})`;
+
+export const dropOf = acceptStep('drop', 'Backspace');
+const deliveryOf = acceptStep('deliver', 'Enter');
 
 /** The next step to a cluster that can decide. Light loss and slow disks only delay it. */
 export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
@@ -162,14 +171,13 @@ export const hasVotes = (now: ClusterView): boolean => acceptsOf(now).voters.len
 /** Suggests the last acceptor. A later line kills the first, which is the nearest to the proposers on the screen. */
 export function stepToDeliver(now: ClusterView): FirstStep {
   const { voters, receivers } = acceptsOf(now);
-  return voters.length > 0 ? null : deliveryOf(receivers.at(-1));
+  return voters.length > 0 ? null : deliveryOf(receivers.at(-1), now);
 }
 
-export const stepToDrop = (now: ClusterView): FirstStep => dropOf(acceptsOf(now).receivers[0]);
+export const stepToDrop = (now: ClusterView): FirstStep => dropOf(acceptsOf(now).receivers[0], now);
 
-/** Up and Down reach a waiting message after its sender. */
 export const selectionOfAccept = (receiver: NodeView | undefined, now: ClusterView): string =>
-  `select ${acceptsOf(now).sender?.label}'s accept for ${receiver?.label} (Up, Down)`;
+  `select ${acceptsOf(now).sender?.label}'s accept for ${receiver?.label} (${wayToAccept(now)})`;
 
 export const loneVoteLine = (now: ClusterView): string => `Only ${listed(acceptsOf(now).voters)} has voted for it.`;
 
