@@ -73,6 +73,26 @@ describe('the : command line', () => {
     expect(adviceOn('run2')).toBe('run2: Title of run2');
   });
 
+  test('lists no next words if none of them fits', async () => {
+    const replicas = factsOf(await feedAt('replicas', 5_000));
+    const hintAt = (columns: number) =>
+      plain(footerRows(press(stateAt(columns, 24), replicas, ':', ...'members ').state, replicas)).join('\n');
+    for (const columns of [80, 160]) expect(hintAt(columns)).toMatch(/2 for phase 2$/);
+    expect(hintAt(200)).toMatch(/: add, remove, quorums$/);
+  });
+
+  test.each([
+    ['the hint of :members', [':', ...'members']],
+    ['the refusal of :members alone', [':', ...'members', 'enter']],
+    ['the refusal of an empty proposal', ['p', 'enter']],
+  ])('the first membership change in %s is accepted in the preset replicas', async (_, keys) => {
+    const replicas = factsOf(await feedAt('replicas', 5_000));
+    const hint = plain(footerRows(press(stateAt(80, 24), replicas, ...keys).state, replicas)).join('');
+    const [, example = ''] = /"(members .*?)"/.exec(hint) ?? expect.fail(hint);
+    const { state, commands } = press(stateAt(80, 24), replicas, ':', ...example, 'enter');
+    expect([state.overlay, commands.length]).toEqual([null, 1]);
+  });
+
   test('attach without an address takes the only cluster of this user, and never guesses', () => {
     const entry = (url: string) =>
       ({

@@ -13,7 +13,7 @@ import {
 } from '../../src/views/words/recorded-words.js';
 
 test.each([
-  ['members', 'expected node numbers, as in "members add 3"'],
+  ['members', 'expected node numbers, as in "members remove 2"'],
   ['members add x', 'cannot add "x": expected a node number below 100'],
   ['members remove x', 'cannot remove "x": expected a node number below 100'],
   ['members quorums 2', 'expected two quorum sizes'],

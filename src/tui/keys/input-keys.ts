@@ -266,9 +266,9 @@ function commandHint(text: string, state: State, facts: RunFacts): string {
   const note = faultUsageNote(form);
   if (note !== '') return `${form}: ${note}`;
   const ways = argumentCompletions(text, state, facts);
-  if (ways.length === 0) return form;
   const room = state.columns - widthOf(form) - 8;
   const shown = ways.filter((_, at) => widthOf(ways.slice(0, at + 1).join(', ')) <= room);
+  if (shown.length === 0) return form;
   return `${form}: ${shown.join(', ')}${shown.length < ways.length ? ', ...' : ''}`;
 }
 

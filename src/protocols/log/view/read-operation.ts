@@ -27,7 +27,7 @@ export function readOperation(
   const { app } = settings;
   if (operation === '') {
     const forms = usageByApp[app].map(({ syntax }) => syntax).join('; ');
-    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members add r3".`);
+    return requestRejected(`Type an operation: ${forms}. To change the members, type for example "members remove r2".`);
   }
   if (operation.length > operationLengthMax) {
     return requestRejected(
@@ -87,7 +87,8 @@ function membershipChangeProblem(operation: string, settings: LogSettings, membe
   const stranger = add.find(({ node }) => !replicasOf(settings).includes(node));
   if (stranger !== undefined) {
     const known = replicaNames(replicasOf(settings));
-    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}.`;
+    const advice = `To get one more, start a preset with --set nodes.joiners=${settings.joiners.length + 1}.`;
+    return `There is no replica r${stranger.node} in this cluster. The replicas are ${known}. ${advice}`;
   }
   const gone = remove.find((node) => !members.includes(node));
   return gone === undefined

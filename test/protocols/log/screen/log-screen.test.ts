@@ -183,9 +183,9 @@ describe('an operation', () => {
     ['"get B', /^Leave out the quotes around the operation, as in: get B$/],
     ['"put k "green tea""', /^Leave out the quotes around the operation, as in: put k "green tea"$/],
     ['"members add r3"', /^Leave out the quotes around the operation, as in: members add r3$/],
-    ['members add 9', /^There is no replica r9 in this cluster. The replicas are r0, r1, r2, r3\.$/],
+    ['members add 9', /^There is no replica r9 in this cluster. The replicas are r0, r1, r2, r3\. .*joiners=2\.$/],
     ['members remove 0', /^Node 0 cannot be removed, because it is not a member. The members are r1, r2, r3\.$/],
-    ['members grow', /^Expected node numbers, as in "members add 3"/],
+    ['members grow', /^Expected node numbers, as in "members remove 2"/],
   ])('%s is refused before it is sent', (text, reason) => {
     expect(proposed(text)).toMatch(reason);
   });
