@@ -7,6 +7,7 @@ import { addAttachCommand } from './attach-command.js';
 import { addClientCommand } from '../standalone/commands/client-command.js';
 import { addCourseCommands } from '../standalone/commands/course/course-command.js';
 import { exitCodes } from './basics/exit-codes.js';
+import { reportDashedOptions } from './basics/ignored-options.js';
 import { addExploreCommand, addScenarioCommand, addSimCommand } from './prove/proving-commands.js';
 import { addGradeCommand } from '../guests/commands/grade/grade-command.js';
 import { addCompletionCommand, completionRequest } from './help/completion-command.js';
@@ -31,6 +32,9 @@ import { addLessonCommands, createProgram, parseAndRun, usageError } from './par
 /** These commands start or write shell scripts, and signal whole groups of processes. */
 const posixCommands = ['host', 'hunt', 'grade', 'course', 'course-kit'];
 
+/** These commands take any number of arguments, so they do not refuse a word that was meant as an option. */
+const anyArgumentCommands = ['host', 'hunt', 'grade'];
+
 /** Runs the command line. Resolves to the exit code. */
 export async function runCommandLine(words: readonly string[], installation: Installation): Promise<number> {
   let code: number = exitCodes.success;
@@ -49,6 +53,7 @@ export async function runCommandLine(words: readonly string[], installation: Ins
     const isPosix = posixCommands.includes(command.name()) && !words.includes('--help') && !words.includes('-h');
     const problem = isPosix ? posixProblem(`the command "${command.name()}"`) : null;
     if (problem !== null) throw usageError(problem);
+    if (anyArgumentCommands.includes(command.name())) reportDashedOptions(program, command, words);
   });
   return (await parseAndRun(program, words, installation)) ?? code;
 }

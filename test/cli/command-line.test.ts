@@ -367,3 +367,32 @@ test('sample input that replaces a setting of the user says so, and gives no oth
   const { stderr } = await runHere('sim', 'multicast', '--set', 'values=0', '--set', 'clients=[{}]');
   expect(stderr).toMatch(/^paxos-tui: --set values=0 gives the clients nothing to send, .* values=100\. .*\n$/);
 });
+
+describe('an option that was pasted with a typographic dash', () => {
+  const noticesOf = async (words: string) =>
+    (await runHere(...words.split(' '))).stderr.split('\n').filter((line) => line.includes('typographic'));
+
+  test.each([
+    ['host --headless', '–-nemesis', '--nemesis'],
+    ['host --headless', '–nemesis', '--nemesis'],
+    ['host --headless', '—nemesis=partition', '--nemesis'],
+    ['test --headless', '—-seed=1', '--seed'],
+    ['host --headless', '–help', '--help'],
+    ['hunt', '–-bin', '--bin'],
+    ['hunt', '––faults', '--faults'],
+    ['grade --only rain', '–w', '-w'],
+  ])('is named by %s: %s', async (words, word, flag) => {
+    expect(await noticesOf(`${words} ${word}`)).toEqual([
+      `paxos-tui: "${word}" begins with a typographic dash, so it is not an option; did you mean ${flag}?`,
+    ]);
+  });
+
+  test.each(['host --headless -- –-nemesis', 'host --headless –-verbose –', 'hunt –-nemesis', 'hunt a–-faults'])(
+    'is not found in %s',
+    async (words) => expect(await noticesOf(words)).toEqual([]),
+  );
+
+  test('stays an argument', async () => {
+    expect((await runHere('grade', '-w', 'echo', '–-csv')).stderr).toMatch(/did you mean --csv\?\n.*–-csv/);
+  });
+});

@@ -16,6 +16,21 @@ export function reportIgnoredOptions(command: Command, reasons: { readonly [name
   }
 }
 
+/** Web pages and word processors turn hyphens into dashes. The parser takes such an option for an ordinary argument. */
+export function reportDashedOptions(program: Command, command: Command, words: readonly string[]): void {
+  // The help's list includes --help.
+  const options = [...command.options, ...program.createHelp().visibleOptions(program)];
+  for (const word of words) {
+    if (word === '--') return;
+    const [, name] = /^[–—][-–—]?([^=]+)/.exec(word) ?? [];
+    const flag = options
+      .flatMap(({ long, short }) => [long, short])
+      .find((each) => name !== undefined && (each === `--${name}` || each === `-${name}`));
+    if (flag !== undefined)
+      printNotice(`"${word}" begins with a typographic dash, so it is not an option; did you mean ${flag}?`);
+  }
+}
+
 /** Returns the reason to ignore an option that only some workloads use, or false. In 'txn-*', the * is a wildcard. */
 export const unlessWorkload = (workload: string, ...wanted: readonly string[]): string | false =>
   !wanted.some((each) => workload.startsWith(each.replace('*', ''))) &&
