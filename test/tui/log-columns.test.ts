@@ -9,6 +9,7 @@ import { createWorld } from '../../src/sim/world/world.js';
 import { clipboardText } from '../../src/tui/clipboard.js';
 import { nodesOf } from '../../src/tui/state/facts.js';
 import type { EventLogLine } from '../../src/views/sentences/sentence.js';
+import { read } from '../manual/pages.js';
 import { testSeeds } from '../seeds.js';
 import { readLog } from './log-reader.js';
 import { factsOf, feedAt, feedOf, footerRows, misfitsOf, presetWith, press, stateAt, widthOf } from './scene.js';
@@ -234,4 +235,18 @@ test('search, filter and copy see only the nodes in sight', async () => {
 
 test('the columns fit every screen', { tags: 'slow' }, () => {
   expect(misfitsOf(feedOf(replicas), nodeId(1), [['O'], ['O', 't', 'w'], ['O', 'O', 'f', 'p']])).toEqual([]);
+});
+
+test('the README says what 2 shows after o, and whose logs O shows', async () => {
+  const rowOf = (key: string) => read('README.md').match(new RegExp(`^\\| .*\`${key}\` \\|.*`, 'm'))?.[0];
+  const log = open(duel);
+  await log.press('o', '2');
+  expect(log.rows()[0]).toContain('Log of p0');
+  expect(rowOf('2')).toContain('unless `o` has limited it to one');
+  await log.press('o');
+  expect(log.rows()[0]).not.toContain('Log of');
+  expect(rowOf('o')).toContain('again for all nodes');
+  await log.press('O');
+  expect(log.heads()).toBe('›p0 p1 p2');
+  expect(rowOf('O')).toContain("the selected node's role");
 });
