@@ -10,6 +10,7 @@ import type { HuntCommand, PlayedCommand } from './command.js';
 import type { InFlight } from './cluster-state.js';
 import type { HuntedCluster } from './hunted-cluster.js';
 import { playOutage } from './outage.js';
+import { playRounds, roundsNodesMin } from './rounds.js';
 import { scheduleMsFor } from './timing.js';
 import type { HuntFault } from '../../schema/hosted-settings.js';
 
@@ -27,6 +28,8 @@ export type SchedulePlan = {
   readonly requestsMax: number;
   /** Whether a node is cut off after the random commands, if the programs have timers (see outage.ts). */
   readonly hasOutage: boolean;
+  /** Whether rounds come first (see rounds.ts). Random commands follow only if the rounds have led to no decision. */
+  readonly hasRounds: boolean;
 };
 
 /**
@@ -54,7 +57,7 @@ const resultErrorCodes: ReadonlySet<unknown> = new Set([20, 22]);
  */
 export async function playRandomSchedule(
   cluster: HuntedCluster,
-  { random, workload, faults, beginning, requestsMax, hasOutage }: SchedulePlan,
+  { random, workload, faults, beginning, requestsMax, hasOutage, hasRounds }: SchedulePlan,
   isTimed: boolean,
   isOver = (): boolean => false,
 ): Promise<readonly PlayedCommand[]> {
@@ -62,6 +65,7 @@ export async function playRandomSchedule(
   const sinceMs = performance.now();
   let refusedRequests = 0;
   const killed: string[] = [];
+  const deciders = new Set<string>();
   const play = async (command: HuntCommand): Promise<boolean> => {
     const step = await cluster.perform(command);
     if (step !== null) played.push(step);
@@ -69,6 +73,7 @@ export async function playRandomSchedule(
     for (const { client, request, answer } of cluster.answered.splice(0)) {
       workload.observeAnswer(request, answer, client);
       if (answer.type === 'error' && !resultErrorCodes.has(answer.code)) refusedRequests++;
+      if (answer.type !== 'error' && cluster.answerer !== null) deciders.add(cluster.answerer);
     }
     return step !== null;
   };
@@ -100,6 +105,14 @@ export async function playRandomSchedule(
     if (name === undefined) return null;
     return { type: 'ask', client: name, node: node ?? anyNode(), body: workload.nextRequest(clientIndexOf(name)) };
   };
+  /** Whether this share of the schedule's time has passed. A schedule with an outage leaves it two thirds. */
+  const isLate = (share: number): boolean =>
+    isTimed && performance.now() - sinceMs > share * scheduleMsFor(cluster.longestPauseMs);
+  if (hasRounds && names.length >= roundsNodesMin) {
+    const shouldStop = (): boolean => cluster.isOver || isOver() || isLate(1 / 3) || played.length >= commandsMax;
+    await playRounds({ cluster, random, play, requestTo, shouldStop, deciders, mayKill: faults.includes('kill') });
+    if (deciders.size > 0) return played;
+  }
   const planRequest = (due: number, node?: string): void => {
     planned.push({ due, command: () => requestTo(node) });
   };
@@ -155,9 +168,6 @@ export async function playRandomSchedule(
   };
 
   const isCut = isTimed && hasOutage && names.length > 1;
-  /** Whether this share of the schedule's time has passed. A schedule with an outage leaves it two thirds. */
-  const isLate = (share: number): boolean =>
-    isTimed && performance.now() - sinceMs > share * scheduleMsFor(cluster.longestPauseMs);
   const sent = new Map<InFlight, { readonly at: number; readonly due: number }>();
   for (let now = 0, waits = 0; played.length < commandsMax && cluster.failure === null; now++) {
     if (isOver()) return played;

@@ -3,6 +3,9 @@
 /** The longest wait for a program to send a message on its own. The hunt cannot test slower timers. */
 export const timerMsMax = 10_000;
 
+/** The longest wait for a retry. A program without timers costs a search this time once. */
+export const retryMsMax = 2_000;
+
 /**
  * Returns how long to wait for a spontaneous message, such as one sent by a timer, while all programs are idle. A
  * search goes by the timers that it has seen.
@@ -25,6 +28,11 @@ export type Timing = {
    * no idle program has sent a message yet.
    */
   longestPauseMs: number;
+  /**
+   * Whether a node that got no replies has sent again by itself. Null until a search has waited for that. Such a timer
+   * is no pause in the sense above: it never runs out unless we hold messages back.
+   */
+  hasRetryTimer: boolean | null;
   /** The longest time that the final reads have taken to be answered, or to become right. */
   longestSettleMs: number;
   /** Whether nodes that disagreed have once stayed silent for as long as we waited. */
@@ -37,6 +45,7 @@ export type Timing = {
 export const unknownTiming = (): Timing => ({
   mayGuess: false,
   longestPauseMs: 0,
+  hasRetryTimer: null,
   longestSettleMs: 0,
   hasWaitedInVain: false,
   waitingStarts: new Set(),
