@@ -135,7 +135,8 @@ export class ClientLoad {
       const able = programs.filter((_, place) => isServed(probe, answers[place] ?? {}));
       const silent = programs.filter((_, place) => isSyntheticAnswer(answers[place] ?? {}));
       const isLate = run.loadAdjustedTimeMs() - beganMs > recoveryTimeoutMs;
-      if (run.isClosed || isLate || (silent.length === 0 && able.length > 0)) return able;
+      if (run.isClosed || (silent.length === 0 && able.length > 0)) return able;
+      if (isLate) return await this.#askAlone(silent, able);
       const problem =
         silent.length === 0
           ? 'all nodes answer with errors'
@@ -143,6 +144,30 @@ export class ClientLoad {
       if (round === 0) run.note('info', `${problem}: the clients will retry for up to ${recoveryTimeoutMs / 1_000} s`);
       await run.sleep(finalReadIntervalMs);
     }
+  }
+
+  /**
+   * Gives the nodes a last chance, one at a time: requests that come at the same instant can make proposers duel. Asks
+   * the silent nodes, and the others too if no node serves. Returns the nodes that serve requests.
+   */
+  async #askAlone(
+    silent: readonly NetworkParticipant[],
+    ableBefore: readonly NetworkParticipant[],
+  ): Promise<readonly NetworkParticipant[]> {
+    const { run, clients, programs, workload } = this.#options;
+    const able = [...ableBefore];
+    const answersAll = async (nodes: readonly NetworkParticipant[]): Promise<boolean> => {
+      for (const node of nodes) {
+        const probe = workload.probeRequest();
+        const answer = run.isClosed ? undefined : await clients[0]?.sendRequest(probe, true, node);
+        if (answer === undefined || isSyntheticAnswer(answer)) return false;
+        if (isServed(probe, answer)) able.push(node);
+      }
+      return true;
+    };
+    if ((await answersAll(silent)) && able.length === 0)
+      await answersAll(programs.filter((node) => !silent.includes(node)));
+    return able;
   }
 
   /**
