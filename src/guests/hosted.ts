@@ -8,7 +8,7 @@
  */
 
 // For the commands `host` and `grade`, which run the user's programs.
-export { type BusyTime, measureOtherLoad } from './programs/machine-load.js';
+export { type BusyTime, createProcessorReader, MachineLoad, measureOtherLoad } from './programs/machine-load.js';
 export { programFileProblem, startCommandOf } from './programs/program-file.js';
 export type { HostedCluster } from './session/hosted-cluster.js';
 export { hostPrograms } from './session/hosted-session.js';

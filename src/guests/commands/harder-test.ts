@@ -55,3 +55,12 @@ export function harderTestLines(
       : []),
   ];
 }
+
+/** The caveat of the workload `consensus`. */
+export function oneValueText(bin: string, programArguments: readonly string[]): string {
+  const words = ['--bin', bin, ...(programArguments.length === 0 ? [] : ['--', ...programArguments])];
+  return (
+    'this run decides only one value, usually before any fault, so a wrong Paxos can pass it; ' +
+    `to search for bugs, run: ${ownCommand} hunt ${shellQuoted(words)}`
+  );
+}

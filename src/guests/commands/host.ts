@@ -20,7 +20,7 @@ import { exitWithUsageError } from '../../cli/basics/say.js';
 import { accessRefusal, isFile, lookAt } from '../../system/look-at.js';
 import { drawSeed } from '../../system/seed.js';
 import { workingFolder } from '../../system/working-folder.js';
-import { harderTestLines, type SeenFaults } from './harder-test.js';
+import { harderTestLines, oneValueText, type SeenFaults } from './harder-test.js';
 import { runHostedCluster } from './run-cluster.js';
 import { ownCommand } from '../../system/own-command.js';
 
@@ -70,6 +70,7 @@ export async function runHostCommand(
     name: `${own.bin} ${own.workload}`,
     junitFile: own.junit,
     harderTestLines: (faults: SeenFaults) => harderTestLines(process.argv.slice(2), plan, faults),
+    caveat: own.workload === 'consensus' ? oneValueText(plan.bin, own.programArguments) : undefined,
   };
   return runHostedCluster(() => hostPrograms(plan, { guardPath, programVersion }), report, options, installation);
 }

@@ -11,6 +11,8 @@ import { createConsistencyOption, parseNodeCount, workloadsHelpText } from './ho
 import type { HuntCommandOptions } from './hunt.js';
 import { reportIgnoredOptions, unlessWorkload } from '../../cli/basics/ignored-options.js';
 
+export const huntNodeCount = 3;
+
 const helpText = `
 Your program is started once for each node and exchanges JSON messages, as in
 "paxos-tui host". But "paxos-tui hunt" controls every step: which message
@@ -57,7 +59,7 @@ export function addHuntCommand(
         .choices(hostedWorkloads)
         .default('consensus'),
     )
-    .option('--node-count <n>', 'number of nodes', parseNodeCount, 3)
+    .option('--node-count <n>', 'number of nodes', parseNodeCount, huntNodeCount)
     .addOption(createConsistencyOption())
     .option('--time-limit <seconds>', 'how long to search for a failing run', parseSeconds, 60)
     .addOption(

@@ -26,12 +26,16 @@ import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { createHostPlan } from './host.js';
 import { ownCommand } from '../../system/own-command.js';
 
-export type HuntCommandOptions = {
+/** The options that say what is tested. */
+export type HuntedCommand = {
   readonly bin: string;
   readonly programArguments: readonly string[];
   readonly workload: HostedWorkloadName;
   readonly nodeCount: number;
   readonly consistencyModels: ConsistencyModel;
+};
+
+export type HuntCommandOptions = HuntedCommand & {
   /** Time limit of the search in seconds. */
   readonly timeLimit: number;
   readonly faults: readonly HuntFault[];
@@ -45,9 +49,14 @@ const plainProgressIntervalMs = 10_000;
 /** Minimum time limit for shrinking a failing schedule, in seconds. A longer --time-limit takes precedence. */
 const shorteningLimitMinS = 60;
 /** A search that finds no bug proves little if it tried fewer schedules than this. */
-const fewSchedules = 1_000;
+export const fewSchedules = 1_000;
 /** The user is told that timers slower than this make the search slow. */
 const slowTimerMs = 1_000;
+
+// The test `hunt` of `grade` says these too.
+export const fewSchedulesText = 'a rare bug may show up only after thousands of tries';
+export const noSuccessText = 'no request succeeded, even without faults';
+export const unrepeatedText = 'this failure happened, but it is not certain that a replay repeats it';
 
 export async function runHuntCommand(
   own: HuntCommandOptions,
@@ -58,13 +67,30 @@ export async function runHuntCommand(
   if (typeof schedule === 'string') return exitWithUsageError(schedule);
   const fileProblem = whyNotWritable('--record', options.record) ?? whyNotWritable('--out', own.out);
   if (fileProblem !== null) return exitWithUsageError(fileProblem);
-  const plan = createHostPlan(
+  const { workload, nodeCount } = schedule ?? own;
+  const plan = createHuntPlan({ ...own, workload, nodeCount }, options);
+  if (typeof plan === 'string') return exitWithUsageError(plan);
+  const interruption = watchForInterruption();
+  const { guardPath, version: programVersion } = installation;
+  const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
+  try {
+    if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
+    const end = await Promise.race([repeat(hunt, own, options, schedule, plan), interruption.firstSignal]);
+    return typeof end === 'number' ? end : reportInterruption(end);
+  } finally {
+    await hunt.close();
+  }
+}
+
+/** Converts the options to a plan. If that is impossible, returns the reason as a sentence. */
+export function createHuntPlan(own: HuntedCommand, options: RunOptions): HostedRunPlan | string {
+  return createHostPlan(
     {
       bin: own.bin,
       programArguments: own.programArguments,
       concurrency: { count: clientCount, isEach: false },
-      workload: schedule?.workload ?? own.workload,
-      nodeCount: schedule?.nodeCount ?? own.nodeCount,
+      workload: own.workload,
+      nodeCount: own.nodeCount,
       rate: 0,
       latency: 0,
       latencyDist: 'constant',
@@ -80,17 +106,6 @@ export async function runHuntCommand(
     },
     options,
   );
-  if (typeof plan === 'string') return exitWithUsageError(plan);
-  const interruption = watchForInterruption();
-  const { guardPath, version: programVersion } = installation;
-  const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
-  try {
-    if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
-    const end = await Promise.race([repeat(hunt, own, options, schedule, plan), interruption.firstSignal]);
-    return typeof end === 'number' ? end : reportInterruption(end);
-  } finally {
-    await hunt.close();
-  }
 }
 
 async function search(
@@ -107,7 +122,7 @@ async function search(
     return exitCodes.notInTime;
   }
   if (habits.fulfilledRequests === 0 && habits.failed === null) {
-    printNotice(`no request succeeded, even without faults; to see why, run "${ownCommand} host ${programWords(own)}"`);
+    printNotice(`${noSuccessText}; to see why, run "${ownCommand} host ${programWords(own)}"`);
     printNotice(
       `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
     );
@@ -177,13 +192,12 @@ async function search(
     return reportInterruption(signal);
   }
   const unknownReason = hunt.givenUpReason ?? hunt.untestedReason;
-  const where = hunt.givenUpReason === null ? 'every schedule' : 'at least one schedule';
   const outcome =
     scheduleCount === 0
       ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
       : unknownReason === null
         ? `no property was violated: ${tried}`
-        : `safety is unknown: in ${where}, ${unknownReason}; ${tried}`;
+        : `${unknownText(hunt)}; ${tried}`;
   const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
   const text = `${outcome}\n${note}`;
   const unknown = unknownReason === null ? {} : { unknown: [unknownReason] };
@@ -193,14 +207,42 @@ async function search(
   if (options.record !== undefined) printNotice(`${options.record} was not written: --record saves only a failing run`);
   if (scheduleCount < fewSchedules) {
     const longer = `--time-limit ${Math.ceil(10 * own.timeLimit)}`;
-    const why =
-      scheduleCount === 0
-        ? 'the search needs more time to finish a schedule'
-        : 'a rare bug may show up only after thousands of tries';
+    const why = scheduleCount === 0 ? 'the search needs more time to finish a schedule' : fewSchedulesText;
     printNotice(`${why}; to search longer, use ${longer}`);
   }
   return unknownReason === null ? exitCodes.success : exitCodes.verdictUnknown;
 }
+
+/** Says why a search without a violation does not show that the properties hold. Returns null if it does. */
+export function unknownText({ givenUpReason, untestedReason }: Hunt): string | null {
+  if (givenUpReason !== null) return `safety is unknown: in at least one schedule, ${givenUpReason}`;
+  return untestedReason === null ? null : `safety is unknown: in every schedule, ${untestedReason}`;
+}
+
+type FailureSource = {
+  readonly own: HuntedCommand;
+  readonly file: string;
+  readonly seed: number;
+  readonly scheduleCount: number;
+};
+
+/** Formats a failing schedule for its file. */
+export function failureText(shortest: FailedSchedule, { own, file, seed, scheduleCount }: FailureSource): string {
+  const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
+  const about = [
+    `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
+    `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
+      '(sequences of deliveries and faults). Below is the shortest failing schedule found. ' +
+      `It delivers ${formatQuantity(deliveries, 'message')}.`,
+    `Repeat it: ${replayCommand(own, file)}`,
+  ];
+  return scheduleText(about, own, shortest);
+}
+
+export const hasKill = ({ played }: PlayedSchedule): boolean => played.some(({ command }) => command.type === 'kill');
+
+export const replayCommand = (own: HuntedCommand, file: string): string =>
+  `${ownCommand} hunt ${programWords(own, file)}`;
 
 /** Prints the failing schedule, and writes it to its file. Returns the exit code. */
 function reportFailure(
@@ -211,25 +253,16 @@ function reportFailure(
   scheduleCount: number,
 ): number {
   const file = own.out ?? `hunt-${seed}.txt`;
-  const command = `${ownCommand} hunt ${programWords({ ...own, replay: file })}`;
-  const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
-  const about = [
-    `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
-    `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
-      '(sequences of deliveries and faults). Below is the shortest failing schedule found. ' +
-      `It delivers ${formatQuantity(deliveries, 'message')}.`,
-    `Repeat it: ${command}`,
-  ];
-  const text = scheduleText(about, own, shortest);
+  const text = failureText(shortest, { own, file, seed, scheduleCount });
   process.stdout.write(options.json === true ? scheduleJson(shortest, { seed, schedules: scheduleCount, file }) : text);
   try {
     writeFileSync(file, text);
   } catch (error) {
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
-  printNotice(`the failing run is saved in ${file}; to repeat it, run: ${command}`);
-  if (!shortest.isReplayed) printNotice('this failure happened, but it is not certain that a replay repeats it');
-  if (shortest.played.some(({ command: { type } }) => type === 'kill'))
+  printNotice(`the failing run is saved in ${file}; to repeat it, run: ${replayCommand(own, file)}`);
+  if (!shortest.isReplayed) printNotice(unrepeatedText);
+  if (hasKill(shortest))
     printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
   return keepRecording(shortest, options, exitCodes.propertyViolated);
 }
@@ -251,7 +284,10 @@ async function repeat(
   for (const problem of new Set(problems)) printNotice(`${own.replay}: a step was skipped, since ${problem}`);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
-  const excuse = problems.length === 0 ? '; this is normal if your program now sends different messages' : '';
+  const reasons =
+    '; either your program now sends different messages, or its timers ran out at other moments. ' +
+    'A program with timers needs several replays before you can trust a fix';
+  const excuse = problems.length === 0 ? reasons : '';
   const passedOver = left === 0 ? '' : `. The replay skipped ${steps}${excuse}`;
   const outcome = result.hasGivenUp
     ? `safety is unknown: ${result.unjudged.join('; ')}`
@@ -269,8 +305,8 @@ function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, co
 }
 
 /** Returns the options that select the program, quoted for a shell. */
-function programWords(own: HuntCommandOptions): string {
-  const { bin, programArguments, workload, nodeCount, consistencyModels, replay } = own;
+function programWords(own: HuntedCommand, replay?: string): string {
+  const { bin, programArguments, workload, nodeCount, consistencyModels } = own;
   const cluster = ['-w', workload, '--node-count', String(nodeCount)];
   const models = workload.startsWith('txn') ? ['--consistency-models', consistencyModels] : [];
   const rest = programArguments.length === 0 ? [] : ['--', ...programArguments];

@@ -33,6 +33,8 @@ type JunitTarget = { readonly name: string; readonly junitFile: string | undefin
 type HostedRunReport = JunitTarget & {
   /** Returns lines that suggest a harder test, if the run passed without facing any faults. */
   readonly harderTestLines?: (faults: SeenFaults) => readonly string[];
+  /** A sentence about what the run cannot show. It is printed unless a violation was found. */
+  readonly caveat?: string | undefined;
 };
 
 /** All runs of a repeated test share one watch, so that a signal between two runs is not lost. */
@@ -52,14 +54,19 @@ export async function runHostedCluster(
   const cluster = await open();
   if (options.record !== undefined) cluster.keepTrace(options.record);
   try {
-    if (interruption === null) return await showCluster(cluster, options, installation);
+    if (interruption === null) return await showCluster(cluster, report, options, installation);
     return reportRecording(cluster, await judgeCluster(cluster, report, options, interruption));
   } finally {
     await cluster.close();
   }
 }
 
-async function showCluster(cluster: HostedCluster, options: RunOptions, installation: Installation): Promise<number> {
+async function showCluster(
+  cluster: HostedCluster,
+  { caveat }: HostedRunReport,
+  options: RunOptions,
+  installation: Installation,
+): Promise<number> {
   const { showOwnedSession } = await import('../../cli/dashboard/dashboard.js');
   let keptPath: string | null = null;
   const keep = (): void => {
@@ -67,6 +74,7 @@ async function showCluster(cluster: HostedCluster, options: RunOptions, installa
   };
   const code = await showOwnedSession(cluster, keep, options, installation);
   if (keptPath !== null) printNotice(violationNotice(keptPath));
+  else if (caveat !== undefined && code === exitCodes.success) printNotice(caveat);
   return reportRecording(cluster, code);
 }
 
@@ -123,6 +131,7 @@ async function judgeCluster(
   const faults = { hasNemesisFired, hasUsedNetwork: costFold.cost()?.messagesPerRequest !== 0 };
   const harder = verdict.state === 'holds' ? (report.harderTestLines?.(faults) ?? []) : [];
   if (harder.length > 0) printLines(harder, options);
+  if (verdict.state === 'holds' && report.caveat !== undefined) printLines([report.caveat], options);
   if (keptPath !== null) printNotice(violationNotice(keptPath));
   writeJunitReport(report, watch, null, cost);
   if (watch.isOver() || verdict.state === 'violated') return exitCodeOf(verdict, result);

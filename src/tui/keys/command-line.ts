@@ -99,8 +99,7 @@ const commandRows: readonly CommandRow[] = [
   {
     usage: ['members [add NODE] [remove NODE] [quorums 2+2]'],
     help: 'changes which replicas vote, and the quorum sizes of phase 1 and phase 2',
-    note:
-      'changes which replicas vote, as in "members remove r2". ' + '"quorums 3+2" means 3 for phase 1, 2 for phase 2',
+    note: 'changes which replicas vote, as in "members remove r2". "quorums 3+2" means 3 for phase 1, 2 for phase 2',
     whyUnavailable: (state, facts) => mayControl(state, facts) ?? reasonsOf(facts).whyNoMembershipChange,
     parse: ({ text, rest, state, facts }) =>
       parseWithLeader(text, state, facts) ??

@@ -1,6 +1,6 @@
 /** Runs one test on a submission, once. Prints nothing, and returns the result. */
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
-import type { HostedCluster } from '../../hosted.js';
+import type { BusyTime, HostedCluster } from '../../hosted.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { labelOf } from '../../../paxos/configuration.js';
 import type { TraceRecord } from '../../../schema/trace.js';
@@ -23,15 +23,29 @@ export type Attempt = {
    * served only while no node was down, or `late` if they may just have been too slow.
    */
   readonly cause: PropertyName | 'crash' | 'outage' | 'late' | null;
-  /** One sentence that says why the test was not passed, or an empty text. */
+  /** One sentence that says why the test was not passed, or what a pass is worth. It is empty for a plain pass. */
   readonly reason: string;
   /** Warnings about the programs. */
   readonly remarks: readonly string[];
   /** Path of the recording of a failed attempt; null if it could not be kept. */
   readonly recording: string | null;
+  /** The failing schedule of a search, and the command that replays it. */
+  readonly schedule?: { readonly file: string; readonly command: string };
 };
 
-const silentRunOptions = { set: [], logLevel: 'error', color: false } as const;
+export type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
+
+export type TestLimits = {
+  /** The folder for the files of a failed attempt. Null: the default folder. */
+  readonly recordingFolder: string | null;
+  /** The name of those files, without an extension. */
+  readonly fileName: string;
+  /** Settles at a signal, or at the time limit of the submission. */
+  readonly whenInterrupted: Promise<unknown>;
+  readonly shouldStop: () => boolean;
+};
+
+export const silentRunOptions = { set: [], logLevel: 'error', color: false } as const;
 
 type AttemptOptions = {
   /** Path for the recording of a failed attempt. Null: the default path. */
@@ -128,6 +142,8 @@ export type GradeTest = {
   readonly name: string;
   /** Says what the test does, without a full stop. */
   readonly about: string;
+  /** Whether the test only uses the time that is left, so that the time limit is no failure of the submission. */
+  readonly usesTimeLeft?: boolean;
 };
 
 /** The tests for one kind of submission, and how to start them. See course-kind.ts and node-kind.ts. */
@@ -148,9 +164,9 @@ export type PreparedSubmission = {
   readonly ok: true;
   /**
    * Starts an attempt at a test. Attempts count from 0, and later ones give the programs more time. Returns null if
-   * there is no further attempt.
+   * there is no further attempt. Resolves to a cluster for `runAttempt`, or to the result if the test judges itself.
    */
-  startTest(test: string, attempt: number): Promise<HostedCluster> | null;
+  startTest(test: string, attempt: number, limits: TestLimits): Promise<HostedCluster | MeasuredAttempt> | null;
   /** Whether a failure with this cause is final. It is final if giving the programs more time would not help. */
   isConclusiveCause(test: string, cause: Attempt['cause']): boolean;
 };

@@ -4,6 +4,7 @@ import {
   type ConsistencyModel,
   type HostedWorkloadName,
   hostedWorkloads,
+  huntFaults,
   outageLimitMs,
 } from '../../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host-command.js';
@@ -14,7 +15,9 @@ import type { RunOptions } from '../../../cli/basics/run-options.js';
 import { exitWithUsageError } from '../../../cli/basics/say.js';
 import { lookAt } from '../../../system/look-at.js';
 import { drawSeed } from '../../../system/seed.js';
+import { huntNodeCount } from '../hunt-command.js';
 import type { GradeOptions } from './grade.js';
+import type { NodeGradingOptions } from './node-kind.js';
 
 const helpText = `
 How to grade an atomic broadcast (the default):
@@ -42,6 +45,10 @@ folders instead, use --bin to say which file to run in each folder.
 
 The test "calm" injects no faults. The tests "delay", "loss", "partition",
 "pause" and "kill" each inject the fault that they are named after.
+
+With -w consensus, the last test is "hunt". It searches for a minute, as
+"paxos-tui hunt" does, on three nodes unless you give --node-count. If --only
+names other tests but not "kill", the search kills no node.
 
 --nodes-needed N adds the test "survive". It kills all but N nodes, which then
 have ${outageLimitMs / 1_000} s to answer requests again. The dead restart with their files intact,
@@ -136,7 +143,8 @@ export function addGradeCommand(
         if (problem !== null) return setExitCode(exitWithUsageError(problem));
         const nodesNeeded = isLeftOut ? null : (own.nodesNeeded ?? null);
         const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
-        const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed, nodesNeeded } as const;
+        const search = searchOf(own, command.getOptionValueSource('nodeCount') !== 'default');
+        const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed, nodesNeeded, search } as const;
         const kind = createNodeSubmissionKind(options, installation);
         const programs = programPaths(bin, submissions);
         // If --bin names a file in each folder, the folders name the submissions.
@@ -150,6 +158,14 @@ export function addGradeCommand(
       const given = config === undefined ? submissions : [...submissions, config];
       setExitCode(refuseOddPath(given) ?? (await gradeSubmissions(submissions, kind, words)));
     });
+}
+
+/** Returns the settings of the test `hunt`, or null if --only leaves it out. */
+function searchOf({ only, nodeCount }: GradeCommandOptions, hasNodeCount: boolean): NodeGradingOptions['search'] {
+  if (only?.includes('hunt') === false) return null;
+  // A teacher who picks tests and leaves out "kill" does not expect the programs to keep their state on disk.
+  const mayKill = only === undefined || only.includes('kill') || only.every((name) => name === 'hunt');
+  return { nodeCount: hasNodeCount ? nodeCount : huntNodeCount, faults: mayKill ? huntFaults : ['loss'] };
 }
 
 /** Reports the first path that the system cannot look at, and returns the exit code. Returns null if there is none. */

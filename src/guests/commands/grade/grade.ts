@@ -6,7 +6,15 @@ import { printable } from '../../../views/words/printable.js';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
 import { reportInterruption, type Interruption, watchForInterruption } from '../../../cli/basics/interruption.js';
 import { exitWithUsageError, printNotice } from '../../../cli/basics/say.js';
-import { type Attempt, type GradeTest, type PreparedSubmission, runAttempt, type SubmissionKind } from './attempt.js';
+import {
+  type Attempt,
+  type GradeTest,
+  type MeasuredAttempt,
+  type PreparedSubmission,
+  runAttempt,
+  type SubmissionKind,
+  type TestLimits,
+} from './attempt.js';
 import {
   closingText,
   gradesCsv,
@@ -123,12 +131,14 @@ async function gradeSubmission({
       if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
       const beganMs = performance.now();
       const shouldStop = (): boolean => isLate() || interruption.receivedSignal() !== null;
-      const last = await runTest(test, prepared, {
-        recordingPath: recordingPathOf(options, recordingPrefix, test),
+      const attempt = await runTest(test, prepared, {
+        recordingFolder: options.recordings ?? null,
+        fileName: `${recordingPrefix}-${test.name}`,
         whenInterrupted,
         shouldStop,
       });
       if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
+      const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt(options) : null);
       if (last === null)
         return {
           name,
@@ -149,35 +159,38 @@ async function gradeSubmission({
 
 const gradingInterruptedText = 'the grading was interrupted';
 
-type TestLimits = {
-  readonly recordingPath: string | null;
-  readonly whenInterrupted: Promise<unknown>;
-  readonly shouldStop: () => boolean;
-};
+const noTimeAttempt = ({ timeLimit }: GradeOptions): Attempt => ({
+  state: 'unknown',
+  cause: 'late',
+  reason: `the time limit for one submission (${timeLimit} s) left too little time for this test; raise --time-limit`,
+  remarks: [],
+  recording: null,
+});
 
 /** Runs a test, if necessary several times. Returns null if the time limit was reached before there was a result. */
-async function runTest(
-  test: GradeTest,
-  prepared: PreparedSubmission,
-  { recordingPath, whenInterrupted, shouldStop }: TestLimits,
-): Promise<Attempt | null> {
-  let kept: string | null = null;
+async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: TestLimits): Promise<Attempt | null> {
+  const { recordingFolder, fileName, whenInterrupted, shouldStop } = limits;
+  const recording = recordingFolder === null ? null : path.join(recordingFolder, `${fileName}.ndjson`);
+  let kept: Attempt | null = null;
   const removeRecording = (): void => {
-    if (kept !== null) rmSync(kept, { force: true });
+    for (const file of [kept?.recording, kept?.schedule?.file]) if (file != null) rmSync(file, { force: true });
   };
   const isConclusiveCause = (cause: Attempt['cause']): boolean => prepared.isConclusiveCause(test.name, cause);
   const last = await runWithRetries({
     isConclusiveCause,
     waitForIdle: () => waitForIdleMachine(shouldStop),
     async runAttempt(count) {
-      const opening = shouldStop() ? null : prepared.startTest(test.name, count);
+      const opening = shouldStop() ? null : prepared.startTest(test.name, count, limits);
       if (opening === null) return null;
       // Deletes the recording of the previous attempt, since only the last attempt counts.
       removeRecording();
-      const cluster = await opening;
-      const result = await runAttempt(cluster, { recording: recordingPath, whenInterrupted, isConclusiveCause });
-      kept = result.recording;
-      return { attempt: result, busyTime: cluster.busyTime() ?? (await measureOtherLoad()) };
+      const started = await opening;
+      if ('attempt' in started) {
+        kept = started.attempt;
+        return started;
+      }
+      kept = await runAttempt(started, { recording, whenInterrupted, isConclusiveCause });
+      return { attempt: kept, busyTime: started.busyTime() ?? (await measureOtherLoad()) };
     },
   });
   // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
@@ -186,9 +199,6 @@ async function runTest(
   if (isOpen) removeRecording();
   return isOpen ? null : last;
 }
-
-const recordingPathOf = ({ recordings }: GradeOptions, file: string, test: GradeTest): string | null =>
-  recordings === undefined ? null : path.join(recordings, `${file}-${test.name}.ndjson`);
 
 /**
  * Returns a short name for each submission: the last part of its path. If that part is the same for all submissions
@@ -242,8 +252,6 @@ export type RetryOptions = {
   /** Waits until other software leaves the machine idle. Returns false if the machine stays busy. */
   readonly waitForIdle: () => Promise<boolean>;
 };
-
-type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
 /**
  * We blame a failure on the machine only if other software kept it busy for longer than this. We assume that a shorter

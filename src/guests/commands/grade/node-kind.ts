@@ -2,10 +2,18 @@
 import { join } from 'node:path';
 import { noFault } from '../../../faults/settings.js';
 import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
-import { type ConsistencyModel, type HostedWorkloadName, outageLimitMs } from '../../../schema/hosted-settings.js';
+import {
+  type ConsistencyModel,
+  type HostedWorkloadName,
+  type HuntFault,
+  outageLimitMs,
+} from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
 import { lookAt } from '../../../system/look-at.js';
-import type { Attempt, SubmissionKind } from './attempt.js';
+import { ownCommand } from '../../../system/own-command.js';
+import { formatQuantity } from '../../../views/words/words.js';
+import type { Attempt, GradeTest, SubmissionKind } from './attempt.js';
+import { runHuntTest } from './hunt-test.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
 
@@ -38,27 +46,50 @@ export type NodeGradingOptions = {
   readonly seed: number;
   /** Fewer than `nodes`. Null leaves out the test `survive`. */
   readonly nodesNeeded: number | null;
+  /** The test `hunt`, which only the workload `consensus` has. Null if --only leaves it out. */
+  readonly search: Search | null;
+};
+
+type Search = { readonly nodeCount: number; readonly faults: readonly HuntFault[] };
+
+const huntTest: GradeTest = {
+  name: 'hunt',
+  about: 'searches for an order of deliveries and faults that violates a property',
+  usesTimeLeft: true,
 };
 
 export function createNodeSubmissionKind(
-  { workload, nodes, consistencyModel, seed, nodesNeeded }: NodeGradingOptions,
+  { workload, nodes, consistencyModel, seed, nodesNeeded, search }: NodeGradingOptions,
   installation: Installation,
 ): SubmissionKind {
   const { guardPath, version: programVersion } = installation;
   const survive = nodesNeeded === null ? null : survivalTest(nodes, nodesNeeded);
   const tests: { readonly [name: string]: NodeTest } = { ...nodeTests, ...(survive && { survive }) };
+  const isConsensus = workload === 'consensus';
   return {
     seed,
-    notes: [survive === null ? untestedText(nodes) : `in the test "survive", ${survive.about}`],
-    tests: Object.entries(tests).map(([name, { about }]) => ({ name, about })),
+    notes: [
+      survive === null ? untestedText(nodes) : `in the test "survive", ${survive.about}`,
+      ...(isConsensus ? [searchText(search)] : []),
+    ],
+    tests: [...Object.entries(tests).map(([name, { about }]) => ({ name, about })), ...(isConsensus ? [huntTest] : [])],
     prepareSubmission(submission) {
       const start = startCommandOf(submission);
       if (typeof start === 'string') return { ok: false, reason: start };
       return {
         ok: true,
         isConclusiveCause: (_name, cause) => !slownessViolations.includes(cause),
-        startTest(name, attempt) {
+        startTest(name, attempt, limits) {
           if (attempt > 0) return null;
+          if (name === huntTest.name && search !== null) {
+            // A script that is not executable is the last argument of its interpreter.
+            const words =
+              start.commandArguments.length === 0
+                ? { bin: submission, programArguments: [] }
+                : { bin: start.command, programArguments: start.commandArguments.with(-1, submission) };
+            const program = { ...words, workload, nodeCount: search.nodeCount, consistencyModels: consistencyModel };
+            return runHuntTest({ program, faults: search.faults, seed, remarks: start.remarks }, limits, installation);
+          }
           const plan: HostedRunPlan = {
             bin: submission,
             ...start,
@@ -89,6 +120,17 @@ const survivalTest = (nodes: number, nodesNeeded: number): NodeTest => ({
     `and the other ${nodesNeeded} must answer within ${outageLimitMs / 1_000} s`,
   planOverrides: { nodesNeeded },
 });
+
+function searchText(search: Search | null): string {
+  if (search === null)
+    return 'these tests decide only one value, usually before any fault, so a wrong Paxos can pass them; add "hunt" to --only';
+  const nodes = formatQuantity(search.nodeCount, 'node');
+  const kills = search.faults.includes('kill') ? '' : ' and kills none';
+  return (
+    `the test "hunt" runs ${nodes}${kills}. A search that finds nothing is no proof; ` +
+    `to search longer, use ${ownCommand} hunt --bin PROGRAM --time-limit 600`
+  );
+}
 
 function untestedText(nodes: number): string {
   // A majority of fewer than three nodes is all of them.

@@ -60,20 +60,28 @@ export function formatGrades(grades: readonly Grade[], tests: readonly GradeTest
 }
 
 function formatFailures({ name, problem, results }: Grade): readonly string[] {
-  const failed = [...results].filter(([, { state }]) => state !== 'passed');
+  const explained = [...results].filter(([, result]) => needsSentence(result));
   const remarks = distinctRemarks(results);
-  if (problem === null && failed.length === 0 && remarks.length === 0) return [];
+  if (problem === null && explained.length === 0 && remarks.length === 0) return [];
   return [
     '',
     name,
     ...(problem === null ? [] : [`  ${problem}`]),
-    ...failed.flatMap(([test, { reason, recording }]) => [
-      `  test "${test}": ${reason}`,
-      ...(recording === null ? [] : [`    ${ownCommand} replay ${shellQuoted([recording])}`]),
+    ...explained.flatMap(([test, result]) => [
+      `  test "${test}": ${result.reason}`,
+      ...replayCommands(result).map((command) => `    ${command}`),
     ]),
     ...remarks.map((remark) => `  also: ${remark}`),
   ];
 }
+
+const needsSentence = ({ state, reason }: TestResult): boolean => state !== 'passed' || reason !== '';
+
+/** Returns the commands that show a failure: in the dashboard, and by playing its schedule again. */
+const replayCommands = ({ recording, schedule }: TestResult): readonly string[] => [
+  ...(recording === null ? [] : [`${ownCommand} replay ${shellQuoted([recording])}`]),
+  ...(schedule === undefined ? [] : [schedule.command]),
+];
 
 /**
  * Returns the remarks without duplicates. Remarks that differ only in a node name, a number or punctuation count as
@@ -100,7 +108,7 @@ export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[])
     ...tests.map(({ name }) => grade.results.get(name)?.state ?? 'not run'),
     [
       ...(grade.problem === null ? [] : [grade.problem]),
-      ...[...grade.results].flatMap(([name, { state, reason }]) => (state === 'passed' ? [] : [`${name}: ${reason}`])),
+      ...[...grade.results].flatMap(([name, result]) => (needsSentence(result) ? [`${name}: ${result.reason}`] : [])),
       ...distinctRemarks(grade.results),
     ].join('; '),
   ]);
@@ -128,11 +136,11 @@ function junitTestCase({ name, problem, results }: Grade, test: string): string 
   const opening = `    <testcase classname="${escapeXml(name)}" name="${escapeXml(test)}"`;
   if (result === undefined) return `${opening}><error message="${escapeXml(problem ?? 'not run')}"/></testcase>`;
   const timed = `${opening} time="${result.seconds.toFixed(1)}"`;
-  if (result.state === 'passed') return `${timed}/>`;
+  if (!needsSentence(result)) return `${timed}/>`;
+  if (result.state === 'passed') return `${timed}><system-out>${escapeXml(result.reason)}</system-out></testcase>`;
   const tag = result.state === 'failed' || result.state === 'wrong' ? 'failure' : 'error';
-  const recording =
-    result.recording === null ? '' : escapeXml(`${ownCommand} replay ${shellQuoted([result.recording])}`);
-  const failure = `<${tag} message="${escapeXml(result.reason)}" type="${result.state}">${recording}</${tag}>`;
+  const commands = replayCommands(result).map(escapeXml).join('\n');
+  const failure = `<${tag} message="${escapeXml(result.reason)}" type="${result.state}">${commands}</${tag}>`;
   return `${timed}>${failure}</testcase>`;
 }
 
