@@ -75,3 +75,13 @@ test.each([
 ])('a grade is inconclusive only if a busy machine is the sole cause of its failures: %s', (isBusyAlone, grade) => {
   expect(isInconclusive(grade)).toBe(isBusyAlone);
 });
+
+test('a search that has passed says what it tried, in each report', () => {
+  const searched = [gradeOf('ann', passed, { ...passed, reason: 'tried 7 schedules' })];
+  expect(formatGrades(searched, tests).slice(1)).toEqual([
+    'ann         ok   ok    2 of 2',
+    ...['', 'ann', '  test "loss": tried 7 schedules'],
+  ]);
+  expect(gradesCsv(searched, tests)).toContain('ann,2,2,passed,passed,loss: tried 7 schedules');
+  expect(gradesJunit(searched, tests)).toContain('time="1.3"><system-out>tried 7 schedules</system-out></testcase>');
+});

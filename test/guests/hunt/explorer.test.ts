@@ -11,7 +11,7 @@ const [prepare, accept] = [delivery('prepare 1', 'promise 1'), delivery('accept 
 
 /** Returns an explorer that has learned from these schedules, numbered from 1. */
 function explorerAfter(...schedules: readonly (readonly PlayedCommand[])[]): Explorer {
-  const explorer = new Explorer({ seed: 1, workload: 'consensus', faults: [] });
+  const explorer = new Explorer({ seed: 1, workload: 'lin-kv', faults: [] });
   for (const [place, played] of schedules.entries()) explorer.learn(place + 1, played);
   return explorer;
 }
@@ -53,4 +53,19 @@ test('a plan does not depend on schedules that may still be running', () => {
   const explorer = explorerAfter([prepare, accept]);
   for (let schedule = 2; schedule <= scheduleDistance; schedule++)
     expect(explorer.plan(schedule).beginning).toEqual([]);
+});
+
+test('most schedules of consensus are in rounds, but a quarter of the new ones stay random, some with an outage', () => {
+  const explorer = new Explorer({ seed: 1, workload: 'consensus', faults: [] });
+  explorer.learn(1, [prepare]);
+  const plans = Array.from({ length: 7_000 }, (_, place) => explorer.plan(100 + place));
+  const fresh = plans.filter(({ beginning }) => beginning.length === 0);
+  const random = fresh.filter(({ hasRounds }) => !hasRounds);
+  expect(random.length / fresh.length).toBeGreaterThanOrEqual(1 / 4);
+  expect(random.length / fresh.length).toBeLessThan(1 / 2);
+  expect(new Set(random.map(({ hasOutage }) => hasOutage))).toEqual(new Set([true, false]));
+});
+
+test('no other workload has rounds', () => {
+  expect(laterPlans(explorerAfter([prepare])).some(({ hasRounds }) => hasRounds)).toBe(false);
 });

@@ -24,6 +24,7 @@ vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
 vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
   HuntedCluster: class {
     failure = null;
+    firstStartMs = 100;
     start = async () => null;
     close = async () => {};
     finish() {

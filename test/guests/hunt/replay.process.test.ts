@@ -52,3 +52,9 @@ test('a line below an answer that is no step is named', async () => {
   ]);
   expect(code).toBe(0);
 });
+
+test('a replay that passes with a skipped step does not sound like a fix', async () => {
+  const { code, stderr } = await replay([...additions.slice(0, 1), 'restart n0']);
+  expect(stderr).toMatch(/skipped 1 of 2 saved steps; .* A program with timers needs several replays/);
+  expect(code).toBe(0);
+});
