@@ -66,7 +66,17 @@ test.concurrent('the search runs last, kills no node if --only leaves out kill, 
   expect(stdout).toMatch(/^submission +calm +hunt /);
   expect(stdout).toMatch(/test "hunt": no property was violated: tried \d+ schedules?/);
   expect(stdout).toContain('the test "hunt" runs 1 node and kills none. A search that finds nothing is no proof');
+  expect(stdout).toContain('hunt --bin PROGRAM --node-count 1 --faults loss --time-limit 600');
   expect(code).toBe(0);
+});
+
+test.concurrent('a node that hangs at each restart does not pass, even if the time limit ends the search', async () => {
+  const lock =
+    "const fs = require('node:fs'); if (fs.existsSync('lock')) process.stdin.resume(); else { fs.writeFileSync('lock', '');";
+  const file = submit('hangs.cjs', `${lock} ${forgetful} }`);
+  const { stdout } = await grade(file, '--only', 'hunt', '--node-count', '1', '--time-limit', '28');
+  // Where only a few clusters run at once, there is time to confirm the failure.
+  expect(stdout).toMatch(/^hangs\.cjs +(?:unknown|FAILED)/m);
 });
 
 test.concurrent('a search without time is unknown, and no failure', async () => {

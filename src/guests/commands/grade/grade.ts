@@ -172,6 +172,7 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   const { recordingFolder, fileName, whenInterrupted, shouldStop } = limits;
   const recording = recordingFolder === null ? null : path.join(recordingFolder, `${fileName}.ndjson`);
   let kept: Attempt | null = null;
+  let isRetry = false;
   const removeRecording = (): void => {
     for (const file of [kept?.recording, kept?.schedule?.file]) if (file != null) rmSync(file, { force: true });
   };
@@ -184,6 +185,7 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
       if (opening === null) return null;
       // Deletes the recording of the previous attempt, since only the last attempt counts.
       removeRecording();
+      isRetry = kept !== null;
       const started = await opening;
       if ('attempt' in started) {
         kept = started.attempt;
@@ -195,7 +197,11 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   });
   // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
   // retry. So we discard an unconfirmed failure, and the test has no result.
-  const isOpen = last !== null && shouldStop() && last.state !== 'passed' && !isConclusiveCause(last.cause);
+  // Nor does a search that was cut short make up for the failure before it.
+  const isOpen =
+    last !== null &&
+    shouldStop() &&
+    (last.state === 'passed' ? isRetry && test.usesTimeLeft === true : !isConclusiveCause(last.cause));
   if (isOpen) removeRecording();
   return isOpen ? null : last;
 }

@@ -85,6 +85,8 @@ async function search(hunt: Hunt, test: HuntTest, limits: TestLimits): Promise<A
     return failedAttempt(shortest, { test, limits, scheduleCount, isShrunk: shrunk?.isComplete === true });
   const tried = `tried ${formatQuantity(scheduleCount, 'schedule')}`;
   const unknown = unknownText(hunt);
+  if (hunt.late !== null)
+    return attemptOf('unknown', 'late', 'a node was late with its answer to "init", and no time was left to try again');
   if (scheduleCount === 0) return attemptOf('unknown', 'late', 'nothing was tested: not even one schedule finished');
   if (unknown !== null) return attemptOf('unknown', 'late', `${unknown}; ${tried}`);
   const warning = scheduleCount < fewSchedules ? `, but ${fewSchedulesText}` : '';
@@ -100,7 +102,7 @@ async function shrink(hunt: Hunt, failed: readonly FailedSchedule[], stopped: Pr
   };
   const late = new Promise<null>((resolve) => setTimeout(resolve, shrinkMsMax, null).unref());
   const schedule = await Promise.race([hunt.shrink(failed, { isOver, onReplay: () => {} }), late, stopped]);
-  return { schedule, isComplete: schedule !== null && !isCutShort };
+  return { schedule, isComplete: schedule?.isReplayed === true && !isCutShort };
 }
 
 type Finding = {

@@ -125,10 +125,11 @@ function searchText(search: Search | null): string {
   if (search === null)
     return 'these tests decide only one value, usually before any fault, so a wrong Paxos can pass them; add "hunt" to --only';
   const nodes = formatQuantity(search.nodeCount, 'node');
-  const kills = search.faults.includes('kill') ? '' : ' and kills none';
+  const mayKill = search.faults.includes('kill');
+  const options = `--node-count ${search.nodeCount}${mayKill ? '' : ' --faults loss'} --time-limit 600`;
   return (
-    `the test "hunt" runs ${nodes}${kills}. A search that finds nothing is no proof; ` +
-    `to search longer, use ${ownCommand} hunt --bin PROGRAM --time-limit 600`
+    `the test "hunt" runs ${nodes}${mayKill ? '' : ' and kills none'}. A search that finds nothing is no proof; ` +
+    `to search longer, use ${ownCommand} hunt --bin PROGRAM ${options}`
   );
 }
 
