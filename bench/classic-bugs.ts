@@ -26,7 +26,8 @@ const programs = [
 /** Interrupts `hunt` when its progress line first names the violated property, which is when the shrinking begins. */
 const interrupter = `process.stderr.isTTY = true;
   let isSent = false;
-  process.stderr.write = (text) => (isSent ||= text.includes('agreement') && process.kill(process.pid, 'SIGINT'), true);`;
+  process.stderr.write = (text) =>
+    (isSent ||= text.includes('agreement') && process.kill(process.pid, 'SIGINT'), true);`;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
 

@@ -22,7 +22,8 @@ const nodeWith = (onPropose: string): string => `
   let decided;
   require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
     const { src, dest, body } = JSON.parse(line);
-    const reply = (answer) => console.log(JSON.stringify({ src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } }));
+    const reply = (answer) =>
+      console.log(JSON.stringify({ src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } }));
     const decide = (value) => reply({ type: 'propose_ok', value });
     if (body.type === 'init') { decided = undefined; reply({ type: 'init_ok' }); } else { ${onPropose} }
   });`;
@@ -72,7 +73,8 @@ test.concurrent('the search runs last, kills no node if --only leaves out kill, 
 
 test.concurrent('a node that hangs at each restart does not pass, even if the time limit ends the search', async () => {
   const lock =
-    "const fs = require('node:fs'); if (fs.existsSync('lock')) process.stdin.resume(); else { fs.writeFileSync('lock', '');";
+    "const fs = require('node:fs'); " +
+    "if (fs.existsSync('lock')) process.stdin.resume(); else { fs.writeFileSync('lock', '');";
   const file = submit('hangs.cjs', `${lock} ${forgetful} }`);
   const { stdout } = await grade(file, '--only', 'hunt', '--node-count', '1', '--time-limit', '28');
   // Where only a few clusters run at once, there is time to confirm the failure.

@@ -122,7 +122,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
     name: 'run2',
     summary: presetSummaries.run2,
     thingsToTry: [
-      'Once decided, open a decree (d): rival ballots, but one value.',
+      'Once decided, open a decree (d): rival ballots, one value.',
       'Pause (Z), propose tea (p), step (Right) until phase 2 begins.',
       "Select p0's accept for a5 (Down from p0), deliver it (Enter).",
     ],
@@ -133,7 +133,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
           text: (now, start) =>
             lineOf(
               [!decrees.isNewDecreeOpen(now, start) && 'once decided, open a decree (d)'],
-              'rival ballots, but one value',
+              'rival ballots, one value',
             ),
           fits: hasRivals,
           needs: (now, start) => stepToRun(now, start, { proposer: 2, client: 2 }),

@@ -38,8 +38,7 @@ export async function playRounds(options: RoundsOptions): Promise<void> {
   const sideSize = Math.floor((names.length - 1) / 2);
   const sides: [Group, Group] = [takeGroup(sideSize), takeGroup(sideSize)];
   const middle = takeGroup(left.length);
-  const majorityOf = (...groups: readonly Group[]): readonly string[] =>
-    groups.flat().slice(0, names.length - sideSize);
+  const majorityOf = (groups: readonly Group[]): readonly string[] => groups.flat().slice(0, names.length - sideSize);
   // Most programs break a tie between ballots by the node's name, and each contest is meant for one order of ballots.
   if (!isLucky(4)) sides.sort(([one], [other]) => names.indexOf(one) - names.indexOf(other));
   const [low, high] = sides;
@@ -50,13 +49,13 @@ export async function playRounds(options: RoundsOptions): Promise<void> {
     const turns = [high, ...shuffle([high, low, low], random)];
     for (const [turn, side] of turns.entries()) {
       if (turn === turns.indexOf(low)) for (const node of middle) await rounds.restart(node);
-      await rounds.play(side[0], majorityOf(side, middle));
+      await rounds.play(side[0], majorityOf([side, middle]));
       await rounds.deliverReplies(side[0]);
     }
   } else {
     // One rival overtakes the other. The order of the requests decides which of them has the higher value.
     for (const [rival] of shuffle(sides, random)) await rounds.ask(rival);
-    for (const side of sides) await rounds.play(side[0], majorityOf(side, middle));
+    for (const side of sides) await rounds.play(side[0], majorityOf([side, middle]));
     for (const [turn, side] of shuffle(sides, random).entries()) {
       const other = side === low ? high : low;
       // A rival that has missed a whole ballot may give up its own, and get the old replies only then.
@@ -65,7 +64,7 @@ export async function playRounds(options: RoundsOptions): Promise<void> {
         await rounds.makeRetry(side[0]);
       }
       const staysApart = deciders.has(other[0]) || isLucky(2);
-      await rounds.play(side[0], staysApart ? majorityOf(side, middle) : majorityOf(side, other, middle));
+      await rounds.play(side[0], majorityOf(staysApart ? [side, middle] : [side, other, middle]));
     }
   }
 
@@ -78,7 +77,7 @@ export async function playRounds(options: RoundsOptions): Promise<void> {
     const others = shuffle(groups, random)
       .filter((each) => each !== group)
       .sort(([one], [other]) => Number(deciders.has(one)) - Number(deciders.has(other)));
-    for (let round = 0; round < lastRoundsMax; round++) await rounds.play(proposer, majorityOf(group, ...others));
+    for (let round = 0; round < lastRoundsMax; round++) await rounds.play(proposer, majorityOf([group, ...others]));
   }
 }
 

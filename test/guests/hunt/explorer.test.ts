@@ -55,7 +55,7 @@ test('a plan does not depend on schedules that may still be running', () => {
     expect(explorer.plan(schedule).beginning).toEqual([]);
 });
 
-test('most schedules of consensus are in rounds, but a quarter of the new ones stay random, some with an outage', () => {
+test('consensus is mostly played in rounds, but a quarter of the new ones stay random, some with an outage', () => {
   const explorer = new Explorer({ seed: 1, workload: 'consensus', faults: [] });
   explorer.learn(1, [prepare]);
   const plans = Array.from({ length: 7_000 }, (_, place) => explorer.plan(100 + place));

@@ -123,7 +123,10 @@ const survivalTest = (nodes: number, nodesNeeded: number): NodeTest => ({
 
 function searchText(search: Search | null): string {
   if (search === null)
-    return 'these tests decide only one value, usually before any fault, so a wrong Paxos can pass them; add "hunt" to --only';
+    return (
+      'these tests decide only one value, usually before any fault, so a wrong Paxos can pass them; ' +
+      'add "hunt" to --only'
+    );
   const nodes = formatQuantity(search.nodeCount, 'node');
   const mayKill = search.faults.includes('kill');
   const options = `--node-count ${search.nodeCount}${mayKill ? '' : ' --faults loss'} --time-limit 600`;
