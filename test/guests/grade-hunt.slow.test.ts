@@ -78,7 +78,7 @@ test.concurrent('a node that hangs at each restart does not pass, even if the ti
   const file = submit('hangs.cjs', `${lock} ${forgetful} }`);
   const { stdout } = await grade(file, '--only', 'hunt', '--node-count', '1', '--time-limit', '28');
   // Where only a few clusters run at once, there is time to confirm the failure.
-  expect(stdout).toMatch(/^hangs\.cjs +(?:unknown|FAILED)/m);
+  expect(stdout).toMatch(/^hangs\.cjs +(?:unknown|FAILED) .*"init"/ms);
 });
 
 test.concurrent('a search without time is unknown, and no failure', async () => {

@@ -197,11 +197,12 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   });
   // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
   // retry. So we discard an unconfirmed failure, and the test has no result.
-  // Nor does a search that was cut short make up for the failure before it.
-  const isOpen =
-    last !== null &&
-    shouldStop() &&
-    (last.state === 'passed' ? isRetry && test.usesTimeLeft === true : !isConclusiveCause(last.cause));
+  const isUnconfirmed = ({ state, cause }: Attempt): boolean => {
+    // A search that was cut short does not make up for the failure before it.
+    if (state === 'passed') return isRetry && test.usesTimeLeft === true;
+    return !isConclusiveCause(cause) && !(state === 'unknown' && test.usesTimeLeft === true);
+  };
+  const isOpen = last !== null && shouldStop() && isUnconfirmed(last);
   if (isOpen) removeRecording();
   return isOpen ? null : last;
 }

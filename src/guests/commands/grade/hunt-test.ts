@@ -39,6 +39,9 @@ const shrinkMsMax = 15_000;
 const lastReplaysMs = 4_000;
 const loadIntervalMs = 1_000;
 
+const uncheckedLateText = 'a node answered "init" too late, and no time was left to try again; raise --time-limit';
+const noScheduleText = 'nothing was tested: not even one schedule finished in time; raise --time-limit';
+
 export async function runHuntTest(
   test: HuntTest,
   limits: TestLimits,
@@ -85,9 +88,8 @@ async function search(hunt: Hunt, test: HuntTest, limits: TestLimits): Promise<A
     return failedAttempt(shortest, { test, limits, scheduleCount, isShrunk: shrunk?.isComplete === true });
   const tried = `tried ${formatQuantity(scheduleCount, 'schedule')}`;
   const unknown = unknownText(hunt);
-  if (hunt.late !== null)
-    return attemptOf('unknown', 'late', 'a node was late with its answer to "init", and no time was left to try again');
-  if (scheduleCount === 0) return attemptOf('unknown', 'late', 'nothing was tested: not even one schedule finished');
+  if (hunt.late !== null) return attemptOf('unknown', 'late', uncheckedLateText);
+  if (scheduleCount === 0) return attemptOf('unknown', 'late', noScheduleText);
   if (unknown !== null) return attemptOf('unknown', 'late', `${unknown}; ${tried}`);
   const warning = scheduleCount < fewSchedules ? `, but ${fewSchedulesText}` : '';
   return attemptOf('passed', null, `no property was violated: ${tried}${warning}`);
