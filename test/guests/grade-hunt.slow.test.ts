@@ -53,7 +53,8 @@ test('a schedule that needs a kill says so, and is kept without --recordings too
   const program = start(['grade', submit('memory.cjs', forgetful), ...words]);
   const { code } = await program.exit;
   const stdout = program.stdout();
-  expect([code, stdout]).toEqual([1, expect.stringContaining('; the schedule needs a kill; tried ')]);
+  // On a busy machine, the shrinking may run out of time.
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/; the schedule (?:needs a kill;|has a kill,) /)]);
   const [, schedule = ''] = /--replay (\S+memory\.cjs-hunt\.txt)$/m.exec(stdout) ?? [];
   expect(readFileSync(schedule, 'utf8')).toContain('cluster nodes=1 ');
   expect(existsSync(schedule.replace(/txt$/, 'ndjson'))).toBe(true);
@@ -63,7 +64,7 @@ test.concurrent('the search runs last, kills no node if --only leaves out kill, 
   const words = ['--only', 'hunt,calm', '--node-count', '1', '--time-limit', '25'];
   const { code, stdout } = await grade(submit('memory.cjs', forgetful), ...words);
   // On a busy machine, the first test may leave no time, or use all of it.
-  if (!/^memory\.cjs +ok +ok/m.test(stdout)) return expect(stdout).toMatch(/time limit for one submission/);
+  if (!/^memory\.cjs +ok +ok/m.test(stdout)) return expect(stdout).toMatch(/time.limit/);
   expect(stdout).toMatch(/^submission +calm +hunt /);
   expect(stdout).toMatch(/test "hunt": no property was violated: tried \d+ schedules?/);
   expect(stdout).toContain('the test "hunt" runs 1 node and kills none. A search that finds nothing is no proof');

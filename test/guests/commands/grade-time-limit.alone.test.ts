@@ -27,8 +27,13 @@ test('a search that the time limit cuts short does not make up for the failure b
   };
   // The time limit passes during the second run.
   vi.spyOn(performance, 'now').mockImplementation(() => (runCount < 2 ? 0 : 700_000));
-  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  let report = '';
+  vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+    report += text;
+    return true;
+  });
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const code = await gradeSubmissions(['ann'], kind, { timeLimit: 600 }).finally(() => vi.restoreAllMocks());
   expect([runCount, code]).toEqual([2, 4]);
+  expect(report).toContain('test "hunt": n0 is late; no time was left to try again');
 });

@@ -138,7 +138,7 @@ async function gradeSubmission({
         shouldStop,
       });
       if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
-      const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt(options) : null);
+      const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt('no time was left for this test') : null);
       if (last === null)
         return {
           name,
@@ -159,10 +159,10 @@ async function gradeSubmission({
 
 const gradingInterruptedText = 'the grading was interrupted';
 
-const noTimeAttempt = ({ timeLimit }: GradeOptions): Attempt => ({
+const noTimeAttempt = (reason: string): Attempt => ({
   state: 'unknown',
   cause: 'late',
-  reason: `the time limit for one submission (${timeLimit} s) left too little time for this test; raise --time-limit`,
+  reason: `${reason}, so raise --time-limit`,
   remarks: [],
   recording: null,
 });
@@ -172,7 +172,8 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   const { recordingFolder, fileName, whenInterrupted, shouldStop } = limits;
   const recording = recordingFolder === null ? null : path.join(recordingFolder, `${fileName}.ndjson`);
   let kept: Attempt | null = null;
-  let isRetry = false;
+  /** Why the latest search that did not pass has failed. */
+  let doubt: string | null = null;
   const removeRecording = (): void => {
     for (const file of [kept?.recording, kept?.schedule?.file]) if (file != null) rmSync(file, { force: true });
   };
@@ -185,10 +186,10 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
       if (opening === null) return null;
       // Deletes the recording of the previous attempt, since only the last attempt counts.
       removeRecording();
-      isRetry = kept !== null;
       const started = await opening;
       if ('attempt' in started) {
         kept = started.attempt;
+        if (kept.state !== 'passed') doubt = kept.reason;
         return started;
       }
       kept = await runAttempt(started, { recording, whenInterrupted, isConclusiveCause });
@@ -197,14 +198,12 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   });
   // Some failures may be due to slowness, and need a retry to confirm them. After the time limit or a signal, we cannot
   // retry. So we discard an unconfirmed failure, and the test has no result.
-  const isUnconfirmed = ({ state, cause }: Attempt): boolean => {
-    // A search that was cut short does not make up for the failure before it.
-    if (state === 'passed') return isRetry && test.usesTimeLeft === true;
-    return !isConclusiveCause(cause) && !(state === 'unknown' && test.usesTimeLeft === true);
-  };
-  const isOpen = last !== null && shouldStop() && isUnconfirmed(last);
-  if (isOpen) removeRecording();
-  return isOpen ? null : last;
+  // A search that was cut short does not make up for the failure before it.
+  const isOpen =
+    last !== null && shouldStop() && (last.state === 'passed' ? doubt !== null : !isConclusiveCause(last.cause));
+  if (!isOpen) return last;
+  removeRecording();
+  return doubt === null ? null : noTimeAttempt(`${doubt}; no time was left to try again`);
 }
 
 /**

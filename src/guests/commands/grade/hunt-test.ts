@@ -39,8 +39,8 @@ const shrinkMsMax = 15_000;
 const lastReplaysMs = 4_000;
 const loadIntervalMs = 1_000;
 
-const uncheckedLateText = 'a node answered "init" too late, and no time was left to try again; raise --time-limit';
-const noScheduleText = 'nothing was tested: not even one schedule finished in time; raise --time-limit';
+const uncheckedLateText = 'a node did not answer the "init" message in time';
+const noScheduleText = 'nothing was tested: not even one schedule finished in time';
 
 export async function runHuntTest(
   test: HuntTest,
