@@ -64,7 +64,8 @@ test.concurrent('the search runs last, kills no node if --only leaves out kill, 
   const words = ['--only', 'hunt,calm', '--node-count', '1', '--time-limit', '25'];
   const { code, stdout } = await grade(submit('memory.cjs', forgetful), ...words);
   // On a busy machine, the first test may leave no time, or use all of it.
-  if (!/^memory\.cjs +ok +ok/m.test(stdout)) return expect(stdout).toMatch(/time.limit/);
+  if (!/^memory\.cjs +ok +ok/m.test(stdout))
+    return expect(stdout).toMatch(/time limit for one submission|raise --time-limit/);
   expect(stdout).toMatch(/^submission +calm +hunt /);
   expect(stdout).toMatch(/test "hunt": no property was violated: tried \d+ schedules?/);
   expect(stdout).toContain('the test "hunt" runs 1 node and kills none. A search that finds nothing is no proof');

@@ -172,7 +172,7 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   const { recordingFolder, fileName, whenInterrupted, shouldStop } = limits;
   const recording = recordingFolder === null ? null : path.join(recordingFolder, `${fileName}.ndjson`);
   let kept: Attempt | null = null;
-  /** Why the latest search that did not pass has failed. */
+  /** The reason of the first search that did not pass. */
   let doubt: string | null = null;
   const removeRecording = (): void => {
     for (const file of [kept?.recording, kept?.schedule?.file]) if (file != null) rmSync(file, { force: true });
@@ -189,7 +189,7 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
       const started = await opening;
       if ('attempt' in started) {
         kept = started.attempt;
-        if (kept.state !== 'passed') doubt = kept.reason;
+        if (kept.state !== 'passed') doubt ??= kept.reason;
         return started;
       }
       kept = await runAttempt(started, { recording, whenInterrupted, isConclusiveCause });
@@ -203,7 +203,8 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
     last !== null && shouldStop() && (last.state === 'passed' ? doubt !== null : !isConclusiveCause(last.cause));
   if (!isOpen) return last;
   removeRecording();
-  return doubt === null ? null : noTimeAttempt(`${doubt}; no time was left to try again`);
+  if (doubt === null) return null;
+  return { ...noTimeAttempt(`${doubt}; no time was left to try again`), remarks: last.remarks };
 }
 
 /**
