@@ -15,7 +15,10 @@ export { hostPrograms } from './session/hosted-session.js';
 export type { HostedRunPlan } from './session/plan.js';
 
 // For the command `hunt`, which searches for a sequence of events that makes the user's programs fail.
-export { type FailedSchedule, Hunt, type PlayedSchedule } from './hunt/hunt.js';
+export { inFlightMax } from './hunt/cluster-state.js';
+export type { Doubt, FailedOutcome, HuntOutcome } from './hunt/findings.js';
+export { type Habits, Hunt, leftoverTestValues } from './hunt/hunt.js';
+export { countKills, type PlayedSchedule } from './hunt/played-schedule.js';
 export { timerMsMax } from './hunt/timing.js';
 export {
   type ReadSchedule,

@@ -1,9 +1,13 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
 import { writeFileSync } from 'node:fs';
 import {
-  type FailedSchedule,
+  countKills,
+  type Doubt,
+  type FailedOutcome,
+  type Habits,
   type HostedRunPlan,
   Hunt,
+  type HuntOutcome,
   type PlayedSchedule,
   type ReadSchedule,
   readSchedule,
@@ -12,9 +16,10 @@ import {
   timerMsMax,
   unknownNameProblems,
 } from '../hosted.js';
-import type { ConsistencyModel, HostedWorkloadName, HuntFault } from '../../schema/hosted-settings.js';
+import type { HuntFault } from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../system/line-file.js';
 import { shellQuoted, formatQuantity } from '../../views/words/words.js';
+import type { EndingSignal } from '../../system/signal-codes.js';
 import { exitCodes } from '../../cli/basics/exit-codes.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import { type Interruption, reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
@@ -24,16 +29,18 @@ import { whyNotWritable } from '../../system/writable.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { createHostPlan } from './host.js';
+import {
+  doubtText,
+  failureText,
+  fewSchedules,
+  fewSchedulesText,
+  type HuntedCommand,
+  programWords,
+  replayCommand,
+  triedText,
+  unrepeatedText,
+} from './hunt-words.js';
 import { ownCommand } from '../../system/own-command.js';
-
-/** The options that say what is tested. */
-export type HuntedCommand = {
-  readonly bin: string;
-  readonly programArguments: readonly string[];
-  readonly workload: HostedWorkloadName;
-  readonly nodeCount: number;
-  readonly consistencyModels: ConsistencyModel;
-};
 
 export type HuntCommandOptions = HuntedCommand & {
   /** Time limit of the search in seconds. */
@@ -48,15 +55,8 @@ const clientCount = 5;
 const plainProgressIntervalMs = 10_000;
 /** Minimum time limit for shrinking a failing schedule, in seconds. A longer --time-limit takes precedence. */
 const shorteningLimitMinS = 60;
-/** A search that finds no bug proves little if it tried fewer schedules than this. */
-export const fewSchedules = 1_000;
 /** The user is told that timers slower than this make the search slow. */
 const slowTimerMs = 1_000;
-
-// The test `hunt` of `grade` says these too.
-export const fewSchedulesText = 'a rare bug may show up only after thousands of tries';
-export const noSuccessText = 'no request succeeded, even without faults';
-export const unrepeatedText = 'this failure happened, but it is not certain that a replay repeats it';
 
 export async function runHuntCommand(
   own: HuntCommandOptions,
@@ -70,11 +70,15 @@ export async function runHuntCommand(
   const { workload, nodeCount } = schedule ?? own;
   const plan = createHuntPlan({ ...own, workload, nodeCount }, options);
   if (typeof plan === 'string') return exitWithUsageError(plan);
+  for (const remark of plan.remarks) printNotice(remark);
   const interruption = watchForInterruption();
   const { guardPath, version: programVersion } = installation;
   const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
   try {
-    if (schedule === null) return await search(hunt, own, options, plan.seed, interruption);
+    if (schedule === null) {
+      await search(hunt, own, interruption);
+      return report(hunt.outcome(), { own, options, seed: plan.seed, signal: interruption.receivedSignal() });
+    }
     const end = await Promise.race([repeat(hunt, own, options, schedule, plan), interruption.firstSignal]);
     return typeof end === 'number' ? end : reportInterruption(end);
   } finally {
@@ -108,99 +112,113 @@ export function createHuntPlan(own: HuntedCommand, options: RunOptions): HostedR
   );
 }
 
+/** Runs the search and the shrinking, and shows their progress. Resolves when they have ended, or at a signal. */
 async function search(
   hunt: Hunt,
   own: HuntCommandOptions,
-  options: RunOptions,
-  seed: number,
   { firstSignal, receivedSignal }: Interruption,
-): Promise<number> {
-  const habits = await Promise.race([hunt.watchHabits(), firstSignal]);
-  if (typeof habits === 'string') return reportInterruption(habits);
-  if ('startProblem' in habits) {
-    printNotice(habits.startProblem);
-    return exitCodes.notInTime;
-  }
-  if (habits.fulfilledRequests === 0 && habits.failed === null) {
-    printNotice(`${noSuccessText}; to see why, run "${ownCommand} host ${programWords(own)}"`);
-    printNotice(
-      `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
-    );
-    return exitCodes.notInTime;
-  }
-  if (!habits.isRepeatable) {
-    printNotice(
-      'your program is not deterministic (it may use timers or random numbers). ' +
-        'If a violation is found, you may need several attempts to reproduce it',
-    );
-  }
-  if (habits.timers !== null && habits.timers.longestPauseMs > slowTimerMs) {
-    const { longestPauseMs, scheduleMs } = habits.timers;
-    printNotice(
-      `your program's timers took up to ${(longestPauseMs / 1_000).toFixed(1)} s, so a schedule may take ` +
-        `${Math.round(scheduleMs / 1_000)} s. With shorter timeouts, more schedules fit into --time-limit`,
-    );
-  }
-  const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
-  const limitMs = own.timeLimit * 1_000;
-  const startMs = performance.now();
-  const isOver = (): boolean => receivedSignal() !== null || performance.now() - startMs > limitMs;
-  let scheduleCount = 0;
-  const onSchedule = (count: number): void => {
-    scheduleCount = count;
-    const tried = `${formatQuantity(count, 'schedule')}, ${formatQuantity(hunt.behaviourCount, 'behaviour')}`;
-    if (!isOver()) progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
+): Promise<void> {
+  const limitOf = (seconds: number): (() => boolean) => {
+    const untilMs = performance.now() + seconds * 1_000;
+    return () => receivedSignal() !== null || performance.now() > untilMs;
   };
-  const searched = await Promise.race([hunt.search(isOver, onSchedule), firstSignal]);
-  const failed = searched.length === 0 && habits.failed !== null ? [habits.failed] : searched;
-  const shorteningLimitS = Math.max(shorteningLimitMinS, own.timeLimit);
-  let shrunk: FailedSchedule | null = null;
-  let isLate = false;
-  if (typeof failed !== 'string' && failed.length > 0) {
+  const isWatchOver = limitOf(own.timeLimit);
+  const watching = hunt.checkForLeftovers(isWatchOver).then(() => hunt.watchHabits(isWatchOver));
+  const habits = await Promise.race([watching, firstSignal.then(() => null)]);
+  if (habits === null) return;
+  printHabits(habits);
+  const progress = createProgressLine(process.stderr, () => performance.now(), plainProgressIntervalMs);
+  const run = async (): Promise<void> => {
+    const isOver = limitOf(own.timeLimit);
+    await hunt.search(isOver, (count) => {
+      const tried = `${formatQuantity(count, 'schedule')}, ${formatQuantity(hunt.behaviourCount, 'behaviour')}`;
+      if (!isOver()) progress.show((elapsedMs) => `${tried}; ${Math.round(elapsedMs / 1_000)} of ${own.timeLimit} s`);
+    });
     let replays = 0;
     let fewestSteps = Number.POSITIVE_INFINITY;
-    const untilMs = performance.now() + shorteningLimitS * 1_000;
-    const shrinking = hunt.shrink(failed, {
-      isOver: () => {
-        isLate ||= performance.now() > untilMs;
-        return isLate;
-      },
+    await hunt.shrink({
+      isOver: limitOf(shorteningLimitS(own)),
       onReplay: ({ failure, played }) => {
         fewestSteps = Math.min(fewestSteps, played.length);
         const state = `${formatQuantity(fewestSteps, 'step')} (attempt ${++replays})`;
         progress.show(() => `${failure.property} is violated; shortest failing run so far: ${state}`);
       },
     });
-    shrunk = await Promise.race([shrinking, firstSignal.then(() => null)]);
-  }
+  };
+  await Promise.race([run(), firstSignal]);
   progress.clear();
-  const signal = receivedSignal();
-  const shortest = shrunk ?? hunt.shortest;
-  const tried = `tried ${formatQuantity(scheduleCount, 'schedule')} with seed ${seed} (repeat with --seed ${seed})`;
-  if (shortest !== null) {
-    const code = reportFailure(shortest, own, options, seed, scheduleCount);
-    const when = signal === null ? `after ${shorteningLimitS} s (raise --time-limit for more time)` : 'early';
-    if (shrunk === null || isLate)
-      printNotice(
-        `the failing run may still contain needless steps: the search for a shorter run stopped ${when}\n${tried}`,
-      );
+}
+
+const shorteningLimitS = ({ timeLimit }: HuntCommandOptions): number => Math.max(shorteningLimitMinS, timeLimit);
+
+function printHabits({ isVarying, timers }: Habits): void {
+  if (isVarying) {
+    printNotice(
+      'your program is not deterministic (it may use timers or random numbers). ' +
+        'If a violation is found, you may need several attempts to reproduce it',
+    );
+  }
+  if (timers !== null && timers.longestPauseMs > slowTimerMs) {
+    printNotice(
+      `your program's timers took up to ${(timers.longestPauseMs / 1_000).toFixed(1)} s, so a schedule may take ` +
+        `${Math.round(timers.scheduleMs / 1_000)} s. With shorter timeouts, more schedules fit into --time-limit`,
+    );
+  }
+}
+
+type Search = {
+  readonly own: HuntCommandOptions;
+  readonly options: RunOptions;
+  readonly seed: number;
+  readonly signal: EndingSignal | null;
+};
+
+const triedWithSeed = (scheduleCount: number, seed: number): string =>
+  `${triedText(scheduleCount)} with seed ${seed} (repeat with --seed ${seed})`;
+
+/** Prints the outcome of a search. Returns the exit code. */
+function report(outcome: HuntOutcome, search: Search): number {
+  const { own, seed, signal } = search;
+  if (outcome.kind === 'failed') {
+    const code = reportFailure(outcome, search);
     return signal === null ? code : reportInterruption(signal);
   }
-  if (signal !== null) {
-    const soFar = scheduleCount === 0 ? 'stopped before any schedule had finished' : `no violation so far: ${tried}`;
-    if (signal !== 'SIGPIPE') printNotice(soFar);
-    return reportInterruption(signal);
+  if (outcome.kind === 'not started') {
+    printNotice(outcome.reason);
+    return exitCodes.notInTime;
   }
-  const unknownReason = hunt.givenUpReason ?? hunt.untestedReason;
-  const outcome =
+  const { scheduleCount } = outcome;
+  const doubt = outcome.kind === 'unknown' ? outcome.doubt : null;
+  if (doubt?.kind === 'leftovers' || doubt?.kind === 'flood') {
+    printNotice(doubtText(doubt));
+    return exitCodes.notInTime;
+  }
+  if (doubt?.kind === 'no success') {
+    printNotice(`${doubtText(doubt)}; to see why, run "${ownCommand} host ${programWords(own)}"`);
+    printNotice(
+      `if your program waits for a timer, keep it below ${timerMsMax / 1_000} s: "hunt" does not wait longer`,
+    );
+    return exitCodes.notInTime;
+  }
+  if (signal === null) return reportNoFailure(doubt, scheduleCount, search);
+  const soFar = doubt === null ? 'no violation so far:' : `safety is unknown: ${doubtText(doubt)};`;
+  const text =
+    doubt?.kind === 'no schedule'
+      ? 'stopped before any schedule had finished'
+      : `${soFar} ${triedWithSeed(scheduleCount, seed)}`;
+  if (signal !== 'SIGPIPE') printNotice(text);
+  return reportInterruption(signal);
+}
+
+function reportNoFailure(doubt: Doubt | null, scheduleCount: number, { own, options, seed }: Search): number {
+  const tried = triedWithSeed(scheduleCount, seed);
+  const result =
+    doubt === null ? `no property was violated: ${tried}` : `safety is unknown: ${doubtText(doubt)}; ${tried}`;
+  const text =
     scheduleCount === 0
-      ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})`
-      : unknownReason === null
-        ? `no property was violated: ${tried}`
-        : `${unknownText(hunt)}; ${tried}`;
-  const note = scheduleCount === 0 ? '' : 'a schedule is a sequence of message deliveries and faults\n';
-  const text = `${outcome}\n${note}`;
-  const unknown = unknownReason === null ? {} : { unknown: [unknownReason] };
+      ? `nothing was tested: not even one run finished within ${own.timeLimit} s (seed ${seed})\n`
+      : `${result}\na schedule is a sequence of message deliveries and faults\n`;
+  const unknown = doubt === null ? {} : { unknown: ['reason' in doubt ? doubt.reason : doubtText(doubt)] };
   process.stdout.write(
     options.json === true ? scheduleJson(null, { seed, schedules: scheduleCount, ...unknown }) : text,
   );
@@ -210,61 +228,33 @@ async function search(
     const why = scheduleCount === 0 ? 'the search needs more time to finish a schedule' : fewSchedulesText;
     printNotice(`${why}; to search longer, use ${longer}`);
   }
-  return unknownReason === null ? exitCodes.success : exitCodes.verdictUnknown;
+  return doubt === null ? exitCodes.success : exitCodes.verdictUnknown;
 }
-
-/** Says why a search without a violation does not show that the properties hold. Returns null if it does. */
-export function unknownText({ givenUpReason, untestedReason }: Hunt): string | null {
-  if (givenUpReason !== null) return `safety is unknown: in at least one schedule, ${givenUpReason}`;
-  return untestedReason === null ? null : `safety is unknown: in every schedule, ${untestedReason}`;
-}
-
-type FailureSource = {
-  readonly own: HuntedCommand;
-  readonly file: string;
-  readonly seed: number;
-  readonly scheduleCount: number;
-};
-
-/** Formats a failing schedule for its file. */
-export function failureText(shortest: FailedSchedule, { own, file, seed, scheduleCount }: FailureSource): string {
-  const deliveries = shortest.played.filter(({ command: { type } }) => type === 'deliver').length;
-  const about = [
-    `${shortest.failure.property} is violated: ${shortest.failure.text}.`,
-    `With seed ${seed}, paxos-tui tried ${formatQuantity(scheduleCount, 'schedule')} ` +
-      '(sequences of deliveries and faults). Below is the shortest failing schedule found. ' +
-      `It delivers ${formatQuantity(deliveries, 'message')}.`,
-    `Repeat it: ${replayCommand(own, file)}`,
-  ];
-  return scheduleText(about, own, shortest);
-}
-
-export const hasKill = ({ played }: PlayedSchedule): boolean => played.some(({ command }) => command.type === 'kill');
-
-export const replayCommand = (own: HuntedCommand, file: string): string =>
-  `${ownCommand} hunt ${programWords(own, file)}`;
 
 /** Prints the failing schedule, and writes it to its file. Returns the exit code. */
-function reportFailure(
-  shortest: FailedSchedule,
-  own: HuntCommandOptions,
-  options: RunOptions,
-  seed: number,
-  scheduleCount: number,
-): number {
+function reportFailure(outcome: FailedOutcome, { own, options, seed, signal }: Search): number {
+  const { schedule, isShrunk, scheduleCount } = outcome;
   const file = own.out ?? `hunt-${seed}.txt`;
-  const text = failureText(shortest, { own, file, seed, scheduleCount });
-  process.stdout.write(options.json === true ? scheduleJson(shortest, { seed, schedules: scheduleCount, file }) : text);
+  const text = failureText(outcome, { own, file, seed });
+  process.stdout.write(options.json === true ? scheduleJson(schedule, { seed, schedules: scheduleCount, file }) : text);
   try {
     writeFileSync(file, text);
   } catch (error) {
     return exitWithUsageError(`--out ${file}: ${writeErrorReason(error)}`);
   }
   printNotice(`the failing run is saved in ${file}; to repeat it, run: ${replayCommand(own, file)}`);
-  if (!shortest.isReplayed) printNotice(unrepeatedText);
-  if (hasKill(shortest))
+  if (!schedule.isReplayed) printNotice(unrepeatedText);
+  if (countKills(schedule) > 0)
     printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
-  return keepRecording(shortest, options, exitCodes.propertyViolated);
+  const code = keepRecording(schedule, options, exitCodes.propertyViolated);
+  if (!isShrunk) {
+    const advice = signal === null ? ` (it has ${shorteningLimitS(own)} s; raise --time-limit for more time)` : '';
+    printNotice(
+      `the failing run may still contain needless steps: the search for a shorter run stopped early${advice}\n` +
+        triedWithSeed(scheduleCount, seed),
+    );
+  }
+  return code;
 }
 
 /** Plays the schedule once, and prints what the programs did. */
@@ -283,6 +273,10 @@ async function repeat(
   const problems = unknownNameProblems(schedule, plan);
   for (const problem of new Set(problems)) printNotice(`${own.replay}: a step was skipped, since ${problem}`);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
+  if (result.isFlooded) {
+    printNotice(doubtText({ kind: 'flood' }));
+    return exitCodes.notInTime;
+  }
   const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
   const reasons =
     '; either your program now sends different messages, or its timers ran out at other moments. ' +
@@ -302,13 +296,4 @@ function keepRecording({ recording }: PlayedSchedule, { record }: RunOptions, co
   const problem = writeRecording(record, recording);
   if (problem === null) printNotice(`to see the run step by step: ${ownCommand} replay ${shellQuoted([record])}`);
   return exitCodeWithRecording(problem, code);
-}
-
-/** Returns the options that select the program, quoted for a shell. */
-function programWords(own: HuntedCommand, replay?: string): string {
-  const { bin, programArguments, workload, nodeCount, consistencyModels } = own;
-  const cluster = ['-w', workload, '--node-count', String(nodeCount)];
-  const models = workload.startsWith('txn') ? ['--consistency-models', consistencyModels] : [];
-  const rest = programArguments.length === 0 ? [] : ['--', ...programArguments];
-  return shellQuoted(['--bin', bin, ...(replay === undefined ? cluster : ['--replay', replay]), ...models, ...rest]);
 }

@@ -28,21 +28,18 @@ export class ClusterLimit {
   }
 
   /**
-   * Calls `play` once there is room for its cluster. If a start was late while other clusters were allowed, the result
-   * says nothing about the program. It is then marked as dropped, and the limit is halved.
+   * Calls `play` once there is room for its cluster. If a start was late while other clusters were allowed, they may be
+   * to blame, so the limit is halved.
    */
-  async run<Result extends { readonly isLate: boolean }>(
-    play: () => Promise<Result>,
-  ): Promise<{ readonly result: Result; readonly isDropped: boolean }> {
+  async run<Result extends { readonly isLate: boolean }>(play: (isAlone: boolean) => Promise<Result>): Promise<Result> {
     while (this.#runningCount >= this.#count) await once(this.#events, 'ended');
     const count = this.#count;
     this.#runningCount++;
     try {
-      const result = await play();
-      const isDropped = result.isLate && count > 1;
+      const result = await play(count === 1);
       // Clusters that were late together halve the limit only once.
-      if (isDropped) this.#count = Math.min(this.#count, Math.floor(count / 2));
-      return { result, isDropped };
+      if (result.isLate && count > 1) this.#count = Math.min(this.#count, Math.floor(count / 2));
+      return result;
     } finally {
       this.#runningCount--;
       this.#events.emit('ended');

@@ -20,6 +20,9 @@ export type InFlight = {
   readonly request: number | undefined;
 };
 
+/** A program that sends more is refused, since its messages would fill the memory. */
+export const inFlightMax = 100_000;
+
 export type HuntedNode = NetworkParticipant &
   PrintedOutput & {
     readonly folder: string;
@@ -38,5 +41,6 @@ export type ClusterState = {
   readonly clients: readonly HostedClient[];
   readonly inFlight: InFlight[];
   readonly isOver: boolean;
+  readonly isFlooded: boolean;
   isUp(name: string): boolean;
 };

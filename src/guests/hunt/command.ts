@@ -35,6 +35,9 @@ export type HuntStep = {
 
 export type PlayedCommand = HuntStep & { readonly answer: readonly string[] };
 
+export const waitStep: PlayedCommand = { command: { type: 'wait' }, answer: [] };
+export const isWait = ({ command }: HuntStep): boolean => command.type === 'wait';
+
 /** Stands between the first and the last round of `read-all`. It is a comment, which every release skips. */
 export const lastRoundLine = '# the nodes were read again; the last time:';
 

@@ -38,7 +38,7 @@ export async function waitForInit(start: NodeStart): Promise<HuntedNode | null> 
   const elapsedMs = (): number => performance.now() - sinceMs;
   // As in `host`, a node gets no message before it has sent one, since it may not know its name yet.
   const isMute = (node: HuntedNode): boolean => isStarting(node) && !node.hasSent;
-  while (nodes.some(isMute) && elapsedMs() < limitMs) await waitForChange(limitMs - elapsedMs());
+  while (nodes.some(isMute) && !cluster.isFlooded && elapsedMs() < limitMs) await waitForChange(limitMs - elapsedMs());
   const mute = nodes.find((node) => isMute(node) || (node.program === null && !node.isReady));
   if (mute !== undefined) return mute;
   const kind = nodes.some(({ incarnation }) => incarnation > 1) ? 'restart' : 'first start';

@@ -12,7 +12,7 @@ import {
   parseSchedule,
   unjudgedLabel,
 } from './command.js';
-import type { PlayedSchedule } from './hunt.js';
+import type { PlayedSchedule } from './played-schedule.js';
 
 type ScheduleSetting = { readonly workload: HostedWorkloadName; readonly nodeCount: number };
 

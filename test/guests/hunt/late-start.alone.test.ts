@@ -2,6 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { Hunt } from '../../../src/guests/hunt/hunt.js';
+import type { SchedulePlan } from '../../../src/guests/hunt/random-schedule.js';
 
 const machine = vi.hoisted(() => ({
   firstStartMs: 0,
@@ -21,15 +22,17 @@ vi.mock('../../../src/cluster/recorded-run.js', () => ({
   },
 }));
 vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
-  playRandomSchedule: async (cluster: { perform(command: object): unknown }, { faults }: { faults: unknown[] }) =>
-    faults.length === 0 ? [] : [await cluster.perform({ type: 'restart', node: 'n0' })],
+  async playRandomSchedule(cluster: { perform(command: object): unknown }, { faults, workload }: SchedulePlan) {
+    workload.observeAnswer({}, { type: 'echo_ok' });
+    // No replay repeats the step without faults, so no cluster is reused.
+    if (faults.length === 0) return [{ command: { type: 'wait' }, answer: ['once'] }];
+    return [await cluster.perform({ type: 'restart', node: 'n0' })];
+  },
 }));
 vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
   HuntedCluster: class {
     firstStartMs = machine.firstStartMs;
     isLate = false;
-    // So no cluster is reused.
-    runCount = 1;
     inFlight = [];
     async start() {
       machine.runningMax = Math.max(machine.runningMax, ++machine.running);
@@ -38,8 +41,8 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
       machine.running--;
       return 'n0 is late';
     }
-    async perform(command: object) {
-      await this.#boot('restart');
+    async perform(command: { type: string }) {
+      await this.#boot(command.type);
       return { command, answer: [] };
     }
     async #boot(kind: string) {
@@ -59,16 +62,16 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
 async function search(wishes: Partial<typeof machine>, isOver = (count: number): boolean => count >= 20) {
   Object.assign(machine, { firstStartMs: 100, capacity: 99, lateAt: 'start', running: 0, runningMax: 0 }, wishes);
   const hunt = new Hunt({ plan: { seed: 1, workload: 'echo' }, faults: ['kill'] } as never);
-  await hunt.watchHabits();
+  await hunt.watchHabits(() => false);
   let count = 0;
   let lastRunning = 0;
-  const failed = await hunt.search(
+  await hunt.search(
     () => isOver(count),
     () => {
       if (++count === 10) lastRunning = machine.running + 1;
     },
   );
-  return { hunt, failed, lastRunning };
+  return { hunt, lastRunning };
 }
 
 test.each([
@@ -87,20 +90,21 @@ test.each([
   ['restart', 4, 3],
   ['restart', 1, 1],
 ])('a %s that is late among more than %i clusters is no failure, and %i go on', async (lateAt, capacity, count) => {
-  const { hunt, failed, lastRunning } = await search({ lateAt, capacity });
-  expect([failed, hunt.shortest, hunt.untestedReason]).toEqual([[], null, null]);
+  const { hunt, lastRunning } = await search({ lateAt, capacity });
+  expect(hunt.outcome().kind).toBe('nothing found');
   expect(lastRunning).toBeLessThanOrEqual(count);
 });
 
 test('a restart that is late even alone is reported, and shrunk with one cluster', async () => {
-  const { hunt, failed } = await search({ lateAt: 'restart', capacity: 0 });
+  const { hunt } = await search({ lateAt: 'restart', capacity: 0 });
   machine.runningMax = 0;
-  const shrunk = await hunt.shrink(failed, { isOver: () => false, onReplay: () => {} });
-  expect(shrunk).toMatchObject({ failure: { property: 'crash' }, played: [{ command: { type: 'restart' } }] });
+  await hunt.shrink({ isOver: () => false, onReplay: () => {} });
+  const schedule = { failure: { property: 'crash' }, played: [{ command: { type: 'restart' } }] };
+  expect(hunt.outcome()).toMatchObject({ schedule, isShrunk: true });
   expect(machine.runningMax).toBe(1);
 });
 
 test('it is also reported if the search ends before it is down to one cluster', async () => {
-  const { failed } = await search({ lateAt: 'restart', capacity: 0 }, () => machine.runningMax === 6);
-  expect(failed).toMatchObject([{ failure: { property: 'crash' } }]);
+  const { hunt } = await search({ lateAt: 'restart', capacity: 0 }, () => machine.runningMax === 6);
+  expect(hunt.outcome()).toMatchObject({ schedule: { failure: { property: 'crash' } } });
 });

@@ -26,31 +26,32 @@ async function search(plan: HostedRunPlan, schedulesMax: number, faults: readonl
   const hunt = new Hunt({ plan, guardPath, programVersion: '0', faults });
   let count = 0;
   try {
-    await hunt.watchHabits();
+    await hunt.watchHabits(() => false);
     await hunt.search(
-      () => count >= schedulesMax || hunt.shortest !== null,
+      () => count >= schedulesMax || hunt.outcome().kind === 'failed',
       () => count++,
     );
-    return { violated: hunt.shortest?.failure.property ?? null, untested: hunt.untestedReason };
+    const outcome = hunt.outcome();
+    return outcome.kind === 'failed' ? outcome.schedule.failure.property : outcome.kind;
   } finally {
     await hunt.close();
   }
 }
 
 test.each(classicBugs)('the bug %s is found within 100 schedules', async (bug) => {
-  expect((await search(planOf(bug), 100)).violated).toBe('agreement');
+  expect(await search(planOf(bug), 100)).toBe('agreement');
 });
 
 test.each(isLong ? classicBugs : ['promise-not-saved'])('%s is found among five nodes', async (bug) => {
-  expect((await search(planOf(bug, 5), isLong ? 300 : 100)).violated).toBe('agreement');
+  expect(await search(planOf(bug, 5), isLong ? 300 : 100)).toBe('agreement');
 });
 
 test('a node that keeps its state in a service gets its answers', async () => {
-  expect((await search(planOf('highest-value service'), 60, [])).violated).toBe('agreement');
+  expect(await search(planOf('highest-value service'), 60, [])).toBe('agreement');
 });
 
 test('a bug that needs a retry timer is found without kills', async () => {
-  expect((await search(planOf('stale-promise timer'), 1_000, [])).violated).toBe('agreement');
+  expect(await search(planOf('stale-promise timer'), 1_000, [])).toBe('agreement');
 });
 
 test.each([
@@ -58,7 +59,7 @@ test.each([
   ['correct', 3],
   ['correct service', 4],
 ])('the program "%s" is tested on %i nodes, and not accused', async (words, nodeCount) => {
-  expect(await search(planOf(words, nodeCount, testSeed()), 12)).toEqual({ violated: null, untested: null });
+  expect(await search(planOf(words, nodeCount, testSeed()), 12)).toBe('nothing found');
 });
 
 test.each([

@@ -131,13 +131,18 @@ async function gradeSubmission({
       if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
       const beganMs = performance.now();
       const shouldStop = (): boolean => isLate() || interruption.receivedSignal() !== null;
-      const attempt = await runTest(test, prepared, {
+      const limits = {
         recordingFolder: options.recordings ?? null,
         fileName: `${recordingPrefix}-${test.name}`,
         whenInterrupted,
         shouldStop,
-      });
-      if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
+      };
+      const refusal = test === tests[0] ? ((await prepared.whyUntestable?.(limits)) ?? null) : null;
+      const attempt = refusal === null ? await runTest(test, prepared, limits) : unknownAttempt(refusal);
+      const isInterrupted = interruption.receivedSignal() !== null;
+      // A test that was cut short has no result, unless it has already seen a violation or an exit.
+      if (isInterrupted && attempt?.state !== 'wrong' && attempt?.cause !== 'crash')
+        return { name, problem: gradingInterruptedText, results };
       const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt('no time was left for this test') : null);
       if (last === null)
         return {
@@ -149,7 +154,7 @@ async function gradeSubmission({
       results.set(test.name, result);
       printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
       // A program that does not start in one test will not start in the other tests.
-      if (result.state === 'not started') return { name, problem: null, results };
+      if (result.state === 'not started' || refusal !== null) return { name, problem: null, results };
     }
     return { name, problem: null, results };
   } finally {
@@ -159,13 +164,15 @@ async function gradeSubmission({
 
 const gradingInterruptedText = 'the grading was interrupted';
 
-const noTimeAttempt = (reason: string): Attempt => ({
+const unknownAttempt = (reason: string): Attempt => ({
   state: 'unknown',
-  cause: 'late',
-  reason: `${reason}, so raise --time-limit`,
+  cause: null,
+  reason,
   remarks: [],
   recording: null,
 });
+
+const noTimeAttempt = (reason: string): Attempt => unknownAttempt(`${reason}, so raise --time-limit`);
 
 /** Runs a test, if necessary several times. Returns null if the time limit was reached before there was a result. */
 async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: TestLimits): Promise<Attempt | null> {
@@ -176,6 +183,9 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   let doubt: string | null = null;
   const removeRecording = (): void => {
     for (const file of [kept?.recording, kept?.schedule?.file]) if (file != null) rmSync(file, { force: true });
+    // Without --recordings, the files of a search have a folder of their own.
+    if (recordingFolder === null && kept?.schedule !== undefined)
+      rmSync(path.dirname(kept.schedule.file), { recursive: true, force: true });
   };
   const isConclusiveCause = (cause: Attempt['cause']): boolean => prepared.isConclusiveCause(test.name, cause);
   const last = await runWithRetries({

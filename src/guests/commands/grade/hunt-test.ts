@@ -8,20 +8,27 @@ import { inTemporaryFolder, runtimeFolderPath } from '../../../cluster/run/run-f
 import { writeErrorReason } from '../../../system/line-file.js';
 import { awaitErrorReason, StartError } from '../../../system/system-reason.js';
 import { printable } from '../../../views/words/printable.js';
-import { formatQuantity } from '../../../views/words/words.js';
-import { createProcessorReader, type FailedSchedule, Hunt, MachineLoad, measureOtherLoad } from '../../hosted.js';
 import {
-  createHuntPlan,
+  countKills,
+  createProcessorReader,
+  type Doubt,
+  type FailedOutcome,
+  Hunt,
+  type HuntOutcome,
+  MachineLoad,
+  measureOtherLoad,
+} from '../../hosted.js';
+import { createHuntPlan } from '../hunt.js';
+import {
+  doubtText,
   failureText,
   fewSchedules,
   fewSchedulesText,
   type HuntedCommand,
-  hasKill,
-  noSuccessText,
   replayCommand,
-  unknownText,
+  triedText,
   unrepeatedText,
-} from '../hunt.js';
+} from '../hunt-words.js';
 import type { HuntFault } from '../../../schema/hosted-settings.js';
 import { type Attempt, type MeasuredAttempt, silentRunOptions, type TestLimits } from './attempt.js';
 
@@ -34,96 +41,111 @@ export type HuntTest = {
 };
 
 const searchMs = 60_000;
+/** After its minute, the search goes on until it has tried this many schedules, as far as the time limit allows. */
+const schedulesWanted = 100;
+const schedulesMin = 30;
 const shrinkMsMax = 15_000;
 /** The shrinking ends this much sooner, to leave time for the replays that confirm its result. */
 const lastReplaysMs = 4_000;
 const loadIntervalMs = 1_000;
 
-const uncheckedLateText = 'a node did not answer the "init" message in time';
-const noScheduleText = 'nothing was tested: not even one schedule finished in time';
-
 export async function runHuntTest(
   test: HuntTest,
   limits: TestLimits,
-  { guardPath, version: programVersion }: Installation,
+  installation: Installation,
 ): Promise<MeasuredAttempt> {
   const load = new MachineLoad(createProcessorReader(), () => performance.now());
-  const measured = async (attempt: Attempt): Promise<MeasuredAttempt> => ({
+  const sampling = setInterval(() => load.update(), loadIntervalMs);
+  const outcome = await outcomeAfter((hunt) => search(hunt, limits), { test, limits, installation }).finally(() =>
+    clearInterval(sampling),
+  );
+  const attempt = attemptFor(outcome, test, limits);
+  return {
     attempt: { ...attempt, remarks: [...test.remarks, ...attempt.remarks] },
     busyTime: load.busyTime() ?? (await measureOtherLoad()),
-  });
+  };
+}
+
+/** Resolves to the reason why no test of this program would mean anything, or to null. */
+export async function leftoversReason(
+  test: HuntTest,
+  limits: TestLimits,
+  installation: Installation,
+): Promise<string | null> {
+  const check = (hunt: Hunt): Promise<void> => hunt.checkForLeftovers(limits.shouldStop);
+  const outcome = await outcomeAfter(check, { test, limits, installation });
+  return outcome.kind === 'unknown' && outcome.doubt.kind === 'leftovers' ? printable(doubtText(outcome.doubt)) : null;
+}
+
+type Setting = { readonly test: HuntTest; readonly limits: TestLimits; readonly installation: Installation };
+
+/** Resolves to the outcome once `use` has finished, or at a signal or the time limit. */
+async function outcomeAfter(
+  use: (hunt: Hunt) => Promise<void>,
+  { test, limits, installation: { guardPath, version: programVersion } }: Setting,
+): Promise<HuntOutcome> {
   const plan = createHuntPlan(test.program, { ...silentRunOptions, seed: String(test.seed) });
-  if (typeof plan === 'string') return await measured(attemptOf('not started', null, plan));
+  if (typeof plan === 'string') return { kind: 'not started', reason: plan, isLate: false };
   const hunt = new Hunt({ plan, guardPath, programVersion, faults: test.faults });
-  const sampling = setInterval(() => load.update(), loadIntervalMs);
-  return await search(hunt, test, limits)
-    .catch(async (error: unknown) => {
-      if (!(error instanceof StartError)) throw error;
-      return attemptOf('not started', null, await awaitErrorReason(error));
-    })
-    .finally(() => {
-      clearInterval(sampling);
-      return hunt.close();
-    })
-    .then(measured);
+  try {
+    await Promise.race([use(hunt), limits.whenInterrupted]);
+    return hunt.outcome(schedulesMin);
+  } catch (error) {
+    if (!(error instanceof StartError)) throw error;
+    const outcome = hunt.outcome(schedulesMin);
+    if (outcome.kind === 'failed') return outcome;
+    return { kind: 'not started', reason: await awaitErrorReason(error), isLate: false };
+  } finally {
+    await hunt.close();
+  }
 }
 
-async function search(hunt: Hunt, test: HuntTest, limits: TestLimits): Promise<Attempt> {
-  const stopped = limits.whenInterrupted.then(() => null);
-  const habits = await Promise.race([hunt.watchHabits(), stopped]);
-  if (habits !== null && 'startProblem' in habits)
-    return attemptOf('not started', habits.isLate ? 'late' : null, habits.startProblem);
-  if (habits?.fulfilledRequests === 0 && habits.failed === null) return attemptOf('unknown', 'late', noSuccessText);
+async function search(hunt: Hunt, { shouldStop }: TestLimits): Promise<void> {
+  if ((await hunt.watchHabits(shouldStop)) === null) return;
   const untilMs = performance.now() + searchMs;
-  const isOver = (): boolean => limits.shouldStop() || performance.now() > untilMs;
-  let scheduleCount = 0;
-  const onSchedule = (count: number): void => {
-    scheduleCount = count;
-  };
-  const searched = habits === null ? null : await Promise.race([hunt.search(isOver, onSchedule), stopped]);
-  const failed = searched?.length === 0 && habits?.failed != null ? [habits.failed] : (searched ?? []);
-  const shrunk = failed.length === 0 ? null : await shrink(hunt, failed, stopped);
-  const shortest = shrunk?.schedule ?? hunt.shortest;
-  if (shortest !== null)
-    return failedAttempt(shortest, { test, limits, scheduleCount, isShrunk: shrunk?.isComplete === true });
-  const tried = `tried ${formatQuantity(scheduleCount, 'schedule')}`;
-  const unknown = unknownText(hunt);
-  if (hunt.late !== null) return attemptOf('unknown', 'late', uncheckedLateText);
-  if (scheduleCount === 0) return attemptOf('unknown', 'late', noScheduleText);
-  if (unknown !== null) return attemptOf('unknown', 'late', `${unknown}; ${tried}`);
-  const warning = scheduleCount < fewSchedules ? `, but ${fewSchedulesText}` : '';
-  return attemptOf('passed', null, `no property was violated: ${tried}${warning}`);
+  let hasEnough = false;
+  await hunt.search(
+    () => shouldStop() || (hasEnough && performance.now() > untilMs),
+    (count) => {
+      hasEnough ||= count >= schedulesWanted || hunt.outcome().kind === 'failed';
+    },
+  );
+  const shrinkUntilMs = performance.now() + shrinkMsMax - lastReplaysMs;
+  const late = new Promise((resolve) => setTimeout(resolve, shrinkMsMax).unref());
+  await Promise.race([hunt.shrink({ isOver: () => performance.now() > shrinkUntilMs, onReplay: () => {} }), late]);
 }
 
-async function shrink(hunt: Hunt, failed: readonly FailedSchedule[], stopped: Promise<null>) {
-  const untilMs = performance.now() + shrinkMsMax - lastReplaysMs;
-  let isCutShort = false;
-  const isOver = (): boolean => {
-    isCutShort ||= performance.now() > untilMs;
-    return isCutShort;
-  };
-  const late = new Promise<null>((resolve) => setTimeout(resolve, shrinkMsMax, null).unref());
-  const schedule = await Promise.race([hunt.shrink(failed, { isOver, onReplay: () => {} }), late, stopped]);
-  return { schedule, isComplete: schedule?.isReplayed === true && !isCutShort };
+function attemptFor(outcome: HuntOutcome, test: HuntTest, limits: TestLimits): Attempt {
+  switch (outcome.kind) {
+    case 'failed':
+      return failedAttempt(outcome, test, limits);
+    case 'not started':
+      return attemptOf('not started', outcome.isLate ? 'late' : null, outcome.reason);
+    case 'unknown':
+      return unknownAttempt(outcome.doubt, outcome.scheduleCount);
+    case 'nothing found': {
+      const warning = outcome.scheduleCount < fewSchedules ? `, but ${fewSchedulesText}` : '';
+      return attemptOf('passed', null, `no property was violated: ${triedText(outcome.scheduleCount)}${warning}`);
+    }
+  }
 }
 
-type Finding = {
-  readonly test: HuntTest;
-  readonly limits: TestLimits;
-  readonly scheduleCount: number;
-  /** Whether the shrinking has tried to remove each step. */
-  readonly isShrunk: boolean;
-};
+function unknownAttempt(doubt: Doubt, scheduleCount: number): Attempt {
+  const tried = scheduleCount === 0 ? '' : `; ${triedText(scheduleCount)}`;
+  // A slow machine could explain any other doubt.
+  return attemptOf('unknown', doubt.kind === 'flood' ? null : 'late', `${doubtText(doubt)}${tried}`);
+}
 
 /** Saves the schedule and its recording. */
-function failedAttempt(found: FailedSchedule, { test, limits, scheduleCount, isShrunk }: Finding): Attempt {
+function failedAttempt(outcome: FailedOutcome, test: HuntTest, limits: TestLimits): Attempt {
+  const { schedule: found, isShrunk, scheduleCount } = outcome;
   const { property, text } = found.failure;
   const kill = isShrunk ? 'the schedule needs a kill' : 'the schedule has a kill, and was not fully shortened';
   const reason = [
     text,
-    ...(hasKill(found) ? [kill] : []),
+    ...(countKills(found) > 0 ? [kill] : []),
     ...(found.isReplayed ? [] : [unrepeatedText]),
-    `tried ${formatQuantity(scheduleCount, 'schedule')}`,
+    triedText(scheduleCount),
   ].join('; ');
   const attempt =
     property === 'crash'
@@ -134,7 +156,7 @@ function failedAttempt(found: FailedSchedule, { test, limits, scheduleCount, isS
   const file = path.join(folder, `${limits.fileName}.txt`);
   const recording = path.join(folder, `${limits.fileName}.ndjson`);
   try {
-    writeFileSync(file, failureText(found, { own: test.program, file, seed: test.seed, scheduleCount }));
+    writeFileSync(file, failureText(outcome, { own: test.program, file, seed: test.seed }));
   } catch (error) {
     return { ...attempt, remarks: [`${file}: ${writeErrorReason(error)}`] };
   }

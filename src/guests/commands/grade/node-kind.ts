@@ -12,8 +12,8 @@ import type { Installation } from '../../../cli/basics/installation.js';
 import { lookAt } from '../../../system/look-at.js';
 import { ownCommand } from '../../../system/own-command.js';
 import { formatQuantity } from '../../../views/words/words.js';
-import type { Attempt, GradeTest, SubmissionKind } from './attempt.js';
-import { runHuntTest } from './hunt-test.js';
+import type { Attempt, GradeTest, SubmissionKind, TestLimits } from './attempt.js';
+import { leftoversReason, runHuntTest } from './hunt-test.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
 
@@ -76,20 +76,25 @@ export function createNodeSubmissionKind(
     prepareSubmission(submission) {
       const start = startCommandOf(submission);
       if (typeof start === 'string') return { ok: false, reason: start };
+      // A script that is not executable is the last argument of its interpreter.
+      const words =
+        start.commandArguments.length === 0
+          ? { bin: submission, programArguments: [] }
+          : { bin: start.command, programArguments: start.commandArguments.with(-1, submission) };
+      const program = {
+        ...words,
+        workload,
+        nodeCount: search?.nodeCount ?? nodes,
+        consistencyModels: consistencyModel,
+      };
+      const hunted = { program, faults: search?.faults ?? [], seed, remarks: start.remarks };
       return {
         ok: true,
+        ...(isConsensus && { whyUntestable: (limits: TestLimits) => leftoversReason(hunted, limits, installation) }),
         isConclusiveCause: (_name, cause) => !slownessViolations.includes(cause),
         startTest(name, attempt, limits) {
           if (attempt > 0) return null;
-          if (name === huntTest.name && search !== null) {
-            // A script that is not executable is the last argument of its interpreter.
-            const words =
-              start.commandArguments.length === 0
-                ? { bin: submission, programArguments: [] }
-                : { bin: start.command, programArguments: start.commandArguments.with(-1, submission) };
-            const program = { ...words, workload, nodeCount: search.nodeCount, consistencyModels: consistencyModel };
-            return runHuntTest({ program, faults: search.faults, seed, remarks: start.remarks }, limits, installation);
-          }
+          if (name === huntTest.name) return runHuntTest(hunted, limits, installation);
           const plan: HostedRunPlan = {
             bin: submission,
             ...start,

@@ -108,7 +108,10 @@ export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[])
     ...tests.map(({ name }) => grade.results.get(name)?.state ?? 'not run'),
     [
       ...(grade.problem === null ? [] : [grade.problem]),
-      ...[...grade.results].flatMap(([name, result]) => (needsSentence(result) ? [`${name}: ${result.reason}`] : [])),
+      ...[...grade.results].flatMap(([name, result]) => [
+        ...(needsSentence(result) ? [`${name}: ${result.reason}`] : []),
+        ...(result.schedule === undefined ? [] : [`the schedule is in ${result.schedule.file}`]),
+      ]),
       ...distinctRemarks(grade.results),
     ].join('; '),
   ]);

@@ -1,0 +1,237 @@
+/** What `hunt` and `grade` report after a search that goes wrong in a chosen way. Clusters and time are stand-ins. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { gradeSubmissions } from '../../../src/guests/commands/grade/grade.js';
+import { createNodeSubmissionKind } from '../../../src/guests/commands/grade/node-kind.js';
+import { runHuntCommand } from '../../../src/guests/commands/hunt.js';
+
+/** The first two clusters are asked for leftovers, and the next three show the habits. */
+type Run = { readonly number: number; readonly isFresh: boolean; readonly isRandom: boolean };
+type End = 'passes' | 'violates' | 'exits' | 'is late' | 'gives up' | 'floods' | 'signal' | 'time limit' | 'refuses';
+
+const world = vi.hoisted(() => ({
+  endOf: (_run: Run): End => 'passes',
+  answerTo: (value: unknown): unknown => value,
+  runCount: 0,
+  runMs: 0,
+  nowMs: 0,
+  signal: null as string | null,
+  interrupt: () => {},
+  folder: '',
+}));
+
+vi.mock('../../../src/cluster/recorded-run.js', () => ({
+  RecordedRun: class {
+    tokens = { viewToken: '' };
+    guard = { addEnvironmentMarker: () => {} };
+    folder = { path: '' };
+  },
+}));
+vi.mock('../../../src/cluster/run/run-folder.js', async (original) => ({
+  ...(await original<object>()),
+  runtimeFolderPath: () => world.folder,
+}));
+vi.mock('../../../src/guests/programs/machine-load.js', async (original) => ({
+  ...(await original<object>()),
+  createProcessorReader: () => () => null,
+  measureOtherLoad: async () => ({ busyMs: 0, passedMs: 1_000 }),
+}));
+vi.mock('../../../src/cli/basics/interruption.js', () => ({
+  reportInterruption: () => 130,
+  watchForInterruption: () => ({
+    firstSignal: new Promise((resolve) => {
+      world.interrupt = () => {
+        world.signal = 'SIGINT';
+        resolve(world.signal);
+      };
+    }),
+    receivedSignal: () => world.signal,
+  }),
+}));
+vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
+  async playRandomSchedule(cluster: any, { workload }: any) {
+    const step = await cluster.perform({ type: 'ask' }, undefined, true);
+    const request = workload.nextRequest();
+    if (cluster.end !== 'refuses') workload.observeAnswer(request, { value: world.answerTo(request.value) }, 1);
+    return [step];
+  },
+}));
+vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
+  HuntedCluster: class {
+    // So only one cluster runs at a time.
+    firstStartMs = 9_000;
+    inFlight = [];
+    startCount = 0;
+    end: End | null = null;
+    async start() {
+      this.startCount++;
+      this.end = null;
+      await nextTurn();
+      return null;
+    }
+    async perform(command: object, _request: unknown, isRandom = false) {
+      if (this.end !== null) return { command, answer: [] };
+      world.nowMs += world.runMs;
+      this.end = world.endOf({ number: ++world.runCount, isFresh: this.startCount === 1, isRandom });
+      if (this.end === 'signal') world.interrupt();
+      if (this.end === 'time limit') {
+        world.nowMs += 600_000;
+        vi.advanceTimersByTime(600_000);
+      }
+      if (this.end === 'signal' || this.end === 'time limit') await new Promise(() => {});
+      return { command, answer: [] };
+    }
+    close = async () => {};
+    finish() {
+      const { end } = this;
+      const property = { violates: 'agreement', exits: 'crash', 'is late': 'crash' }[end as string];
+      return {
+        failure: property === undefined ? null : { property, text: `n0 ${end}`, evidence: [] },
+        unjudged: end === 'gives up' ? ['it was too much'] : [],
+        hasGivenUp: end === 'gives up',
+        isLate: end === 'is late',
+        isFlooded: end === 'floods',
+        inFlightCount: end === 'refuses' ? 9_000 : 0,
+        recording: [],
+      };
+    }
+  },
+}));
+
+let output = '';
+beforeEach(async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), 'paxos-tui-outcomes-'));
+  Object.assign(world, {
+    answerTo: (value: unknown) => value,
+    runCount: 0,
+    runMs: 500,
+    nowMs: 0,
+    signal: null,
+    folder,
+  });
+  output = '';
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  vi.spyOn(performance, 'now').mockImplementation(() => world.nowMs);
+  for (const stream of [process.stdout, process.stderr])
+    vi.spyOn(stream, 'write').mockImplementation((text) => {
+      output += text;
+      return true;
+    });
+});
+afterEach(async () => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+  await rm(world.folder, { recursive: true });
+});
+
+function hunt(timeLimit = 60): Promise<number> {
+  const program = { bin: process.execPath, programArguments: [], workload: 'consensus', nodeCount: 1 };
+  const own = { ...program, timeLimit, faults: [], out: path.join(world.folder, 'found.txt') };
+  return runHuntCommand(own as never, {} as never, {} as never);
+}
+
+function grade(only = ['hunt']): Promise<number> {
+  const search = { nodeCount: 1, faults: [] };
+  const options = { workload: 'consensus', nodes: 1, seed: 1, nodesNeeded: null, search };
+  const kind = createNodeSubmissionKind(options as never, {} as never);
+  const csv = path.join(world.folder, 'grades.csv');
+  return gradeSubmissions([process.execPath], kind, { only, timeLimit: 600, csv }, ['ann']);
+}
+
+const mark = (): string | undefined => /^ann {2,}(.+?) {2,}/m.exec(output)?.[1];
+
+/** The runs from the given number on end in these ways, and all others pass. */
+const from =
+  (first: number, ...ends: End[]) =>
+  ({ number }: Run): End =>
+    ends[number - first] ?? 'passes';
+
+const cases: [string, (run: Run) => End, string, number, RegExp][] = [
+  ['nothing', from(1), 'ok', 0, /no property was violated: tried 1\d\d /],
+  ['a check that gives up', from(20, 'gives up'), 'unknown', 4, /in at least one schedule, it was too much; tried/],
+  ['a suspicion whose replay passes', from(20, 'violates'), 'ok', 0, /no property was violated/],
+  ['a suspicion whose replay fails', from(20, 'violates', 'violates'), 'WRONG', 1, /n0 violates/],
+  ['a suspicion whose replay is late once', from(20, 'violates', 'is late', 'violates'), 'WRONG', 1, /n0 violates/],
+  ['a violation in the habits that never repeats', from(3, 'violates'), 'WRONG', 1, /not certain that a replay/],
+  ['a violation in their second run', from(4, 'violates'), 'WRONG', 1, /n0 violates/],
+  ['a violation on processes that init does not reset', from(5, 'violates'), 'ok', 0, /no property was violated/],
+  ['a violation, then late nodes', from(3, 'violates', 'is late', 'is late', 'is late'), 'WRONG', 1, /n0 violates/],
+  ['an exit, then a violation', from(3, 'exits', 'violates'), 'WRONG', 1, /n0 violates/],
+  ['an exit that never repeats', from(3, 'exits'), 'FAILED', 1, /n0 exits/],
+  ['a node that is late once', from(20, 'is late'), 'ok', 0, /no property was violated/],
+  ['a node that is late once in the habits', from(3, 'is late'), 'ok', 0, /no property was violated/],
+  ['a node that stays late', from(20, 'is late', 'is late', 'is late'), 'FAILED', 1, /n0 is late/],
+  ['a flood in the habits', from(3, 'floods'), 'unknown', 3, /more than 100,000 messages were in flight/],
+  ['a flood in the search', from(20, 'floods'), 'unknown', 3, /more than 100,000 messages were in flight/],
+  ['no success, with a backlog', () => 'refuses', 'unknown', 3, /9,000 more were waiting: a timer that runs out/],
+];
+
+test.each(cases)('hunt after %s', async (_, endOf, __, code, text) => {
+  world.endOf = endOf;
+  expect([await hunt(), output]).toEqual([code, expect.stringMatching(text)]);
+});
+
+test.each(cases)('grade after %s', async (_, endOf, label, __, text) => {
+  world.endOf = endOf;
+  await grade();
+  expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
+});
+
+test('two clusters that answer the same value are not tested further', async () => {
+  Object.assign(world, { endOf: from(1), answerTo: () => 7 });
+  expect([await hunt(), world.runCount]).toEqual([3, 2]);
+  expect([await grade(['calm', 'hunt']), world.runCount, mark()]).toEqual([4, 4, 'unknown']);
+  expect(output).toMatch(/both answered 7: .* left over .* fixed answer\. .* relative path/);
+});
+
+test.each([
+  [100, 'ok', 600],
+  [2_000, 'ok', 100],
+  [15_000, 'ok', 35],
+  [25_000, 'unknown', 19],
+])('if a schedule takes %i ms, grade says %s after about %i', async (runMs, label, count) => {
+  Object.assign(world, { endOf: from(1), runMs });
+  await grade();
+  expect(mark()).toBe(label);
+  expect(Math.abs(Number(/tried (\d+) /.exec(output)?.[1]) - count)).toBeLessThanOrEqual(1);
+});
+
+test.each<[string, End[], string, RegExp]>([
+  ['a suspicion', ['violates'], 'unknown', /its replay did not finish \(n0 violates\)/],
+  ['a violation', ['violates', 'violates'], 'WRONG', /n0 violates/],
+  ['an exit', ['exits', 'exits'], 'FAILED', /n0 exits/],
+  ['a late node', ['is late'], 'unknown', /n0 is late.*no time was left to try again/],
+])('the time limit of grade after %s', async (_, ends, label, text) => {
+  world.endOf = from(50, ...ends, 'time limit');
+  await grade();
+  expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
+  // An attempt that was discarded leaves no folder.
+  expect(readdirSync(world.folder).length).toBe(label === 'unknown' ? 1 : 2);
+});
+
+test('after ctrl-c, the table and the CSV file have the violation, and name its schedule', async () => {
+  world.endOf = from(20, 'violates', 'violates', 'signal');
+  expect([await grade(), mark()]).toEqual([130, 'WRONG']);
+  const file = /--replay (\S+)/.exec(output)?.[1] ?? '';
+  expect(readFileSync(file, 'utf8')).toContain('was not fully shortened');
+  const csv = readFileSync(path.join(world.folder, 'grades.csv'), 'utf8');
+  expect(csv).toMatch(/^ann,0,1,wrong,/m);
+  expect(csv).toContain(file);
+});
+
+test('a schedule that was shortened to the end does not say otherwise', async () => {
+  world.endOf = ({ number }) => (number >= 20 ? 'violates' : 'passes');
+  await hunt();
+  expect(output).toContain('Below is the shortest failing schedule found');
+});
+
+test('the first schedules stop at the time limit, and the search gets its own', async () => {
+  Object.assign(world, { endOf: from(1), runMs: 2_000 });
+  await hunt(5);
+  // Two for the leftovers, one for the habits, and three for the search.
+  expect(world.runCount).toBe(6);
+});
