@@ -5,7 +5,7 @@
 import { constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { noFault } from '../../faults/settings.js';
-import { type HostedRunPlan, hostPrograms, programFileProblem } from '../hosted.js';
+import { type HostedRunPlan, hostPrograms, startCommandOf } from '../hosted.js';
 import type {
   ConsistencyModel,
   HostedWorkloadName,
@@ -83,9 +83,8 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
   // In a working folder that cannot be entered, the system refuses every name, also that of a command in PATH.
   const isRefused = lookAt(bin).refusal !== null && workingFolder() !== null;
   const isPath = bin.includes('/') || isFile(bin) || isRefused;
-  const command = isPath ? resolve(bin) : bin;
-  const problem = isPath ? programFileProblem(bin, command) : null;
-  if (problem !== null) return `--bin ${problem}`;
+  const start = isPath ? startCommandOf(bin) : { command: bin, commandArguments: [], remarks: [] };
+  if (typeof start === 'string') return `--bin ${start}`;
   const folder = cwd === undefined ? null : resolve(cwd);
   const folderProblem = folder === null ? null : whyNotEnterable(folder);
   if (folderProblem !== null) return `--cwd ${cwd}: ${folderProblem}`;
@@ -95,9 +94,9 @@ export function createHostPlan(own: HostOptions, options: RunOptions): HostedRun
   const limitS = own.timeLimit ?? (isHeadless(options) ? headlessTimeLimitS : null);
   return {
     bin,
-    command,
-    commandArguments: own.programArguments.map(resolveFileArgument),
-    remarks: [],
+    command: start.command,
+    commandArguments: [...start.commandArguments, ...own.programArguments.map(resolveFileArgument)],
+    remarks: start.remarks,
     folder,
     workload: own.workload,
     nodes: nodeCount,

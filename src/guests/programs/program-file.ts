@@ -1,18 +1,8 @@
 /** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
 import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { isFile, lookAt } from '../../system/look-at.js';
+import { lookAt } from '../../system/look-at.js';
 import { formatList, shellQuoted } from '../../views/words/words.js';
-
-/** Returns the reason why the file cannot be started, or null. The reason begins with the name that the user gave. */
-export function programFileProblem(name: string, file: string): string | null {
-  const { stats, refusal } = lookAt(file);
-  if (stats === null) return `${name}: ${refusal ?? 'there is no such file'}`;
-  if (!stats.isFile()) return `${name}: expected a program, found a folder`;
-  if (!isExecutable(file)) return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
-  const problem = firstLineProblem(file);
-  return problem === null ? null : `${name}: ${problem}`;
-}
 
 type StartCommand = {
   readonly command: string;
@@ -23,17 +13,21 @@ type StartCommand = {
 
 /**
  * Returns the command that starts a program. A script that lacks execute permission is run through its interpreter.
- * If the program cannot be started, returns an error message.
+ * If the program cannot be started, returns the reason, which begins with `name`.
  */
 export function startCommandOf(name: string): StartCommand | string {
   const file = resolve(name);
-  const line = isFile(file) && !isExecutable(file) ? readFirstLine(file) : null;
-  const isScript = line !== null && line !== 'no line' && firstLineProblem(file) === null;
-  if (isScript) {
-    const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
-    return { command, commandArguments, remarks: [notExecutableWarning([basename(name)], [name])] };
-  }
-  return programFileProblem(name, file) ?? { command: file, commandArguments: [], remarks: [] };
+  const { stats, refusal } = lookAt(file);
+  if (stats === null) return `${name}: ${refusal ?? 'there is no such file'}`;
+  if (!stats.isFile()) return `${name}: expected a program, found a folder`;
+  const problem = firstLineProblem(file);
+  if (problem !== null) return `${name}: ${problem}`;
+  if (isExecutable(file)) return { command: file, commandArguments: [], remarks: [] };
+  const line = readFirstLine(file);
+  if (line === null || line === 'no line')
+    return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
+  const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
+  return { command, commandArguments, remarks: [notExecutableWarning([basename(name)], [name])] };
 }
 
 export function isExecutable(file: string): boolean {

@@ -76,13 +76,9 @@ export function createNodeSubmissionKind(
     prepareSubmission(submission) {
       const start = startCommandOf(submission);
       if (typeof start === 'string') return { ok: false, reason: start };
-      // A script that is not executable is the last argument of its interpreter.
-      const words =
-        start.commandArguments.length === 0
-          ? { bin: submission, programArguments: [] }
-          : { bin: start.command, programArguments: start.commandArguments.with(-1, submission) };
       const program = {
-        ...words,
+        bin: submission,
+        programArguments: [],
         workload,
         nodeCount: search?.nodeCount ?? nodes,
         consistencyModels: consistencyModel,
