@@ -2,11 +2,11 @@
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import type { StartFailure } from './hosted-programs.js';
 import { invalidLineReport, messageLine } from './line.js';
-import { readFirstLine } from './program-file.js';
+import { byteOrderMarkText, readFirstLine } from './program-file.js';
 import { truncateText } from '../../views/words/printable.js';
 import { lastErrorText } from './program-output.js';
 import { exitText, lineTooLongText, type Program, type ProgramExit } from './program.js';
-import type { TraceReporter } from './trace-reports.js';
+import type { NetworkParticipant, TraceReporter } from './trace-reports.js';
 
 /** What a node's program has printed since its latest start. */
 export type PrintedOutput = {
@@ -32,10 +32,12 @@ export const sendFromHost = (reporter: TraceReporter, program: Program, name: st
 export const sendInit = (reporter: TraceReporter, program: Program, name: string, names: readonly string[]): boolean =>
   sendFromHost(reporter, program, name, { type: 'init', msg_id: 1, node_id: name, node_ids: names });
 
+type StartedNode = PrintedOutput & Pick<NetworkParticipant, 'name' | 'incarnation'>;
+
 /** Explains why a program did not answer `init`. `outcome` is the program's exit, or 'late' after `initTimeoutMs`. */
 export function initFailureOf(
   { bin, command }: { readonly bin: string; readonly command: string },
-  node: PrintedOutput & { readonly name: string },
+  node: StartedNode,
   program: Program,
   outcome: ProgramExit | 'late',
 ): StartFailure {
@@ -43,7 +45,7 @@ export function initFailureOf(
     return { reason: `${bin} cannot be started: ${program.startFailure}`, problem: 'no such program' };
   const lastError = lastErrorText(program.output.lastErrorLine());
   if (outcome !== 'late') {
-    const advice = readFirstLine(command) === 'no line' ? `. ${missingShebangText}` : '';
+    const advice = shebangAdvice(command);
     const reason = `${node.name} ended ${exitText(outcome)} before it answered the "init" message${lastError}${advice}`;
     return { reason, problem: 'ended' };
   }
@@ -53,12 +55,20 @@ export function initFailureOf(
   return { reason, problem: 'late' };
 }
 
-const missingShebangText =
-  'The file was run as a shell script. If it is written in another language, ' +
-  'add a first line such as #!/usr/bin/env python3';
+/** Returns a sentence to append if the system found no `#!` line in the file, and so gave it to the shell. */
+function shebangAdvice(file: string): string {
+  const line = readFirstLine(file);
+  if (line === 'byte-order mark') return `. It was run as a shell script, because ${byteOrderMarkText}`;
+  if (line !== 'no line') return '';
+  return (
+    '. The file was run as a shell script. If it is written in another language, ' +
+    'add a first line such as #!/usr/bin/env python3'
+  );
+}
 
 /** Guesses from a program's output why the program did not answer `init`. Returns a hint for the user. */
-function initFailureHint({ hasPrinted, hasLongLine, firstInvalidLine }: PrintedOutput, program: Program): string {
+function initFailureHint(node: StartedNode, program: Program): string {
+  const { hasPrinted, hasLongLine, firstInvalidLine, incarnation } = node;
   if (firstInvalidLine !== null) {
     const { problem, text } = firstInvalidLine;
     return `It printed an invalid line: ${invalidLineReport(truncateText(text, quoteLengthMax), problem)}`;
@@ -66,6 +76,9 @@ function initFailureHint({ hasPrinted, hasLongLine, firstInvalidLine }: PrintedO
   if (hasLongLine) return `It ${lineTooLongText}. End each message with \\n`;
   if (hasPrinted) return 'It printed messages, but not the expected reply (init_ok)';
   const begun = program.unfinishedLine();
+  // The first process of this node answered, so the program flushes its output.
+  if (begun === '' && incarnation > 1)
+    return 'It answered at its first start, but printed nothing now. Check what it does with its saved files at a restart';
   if (begun === '') {
     const advice = 'flush the output after each line';
     return `It printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;

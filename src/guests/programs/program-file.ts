@@ -24,6 +24,7 @@ export function startCommandOf(name: string): StartCommand | string {
   if (problem !== null) return `${name}: ${problem}`;
   if (isExecutable(file)) return { command: file, commandArguments: [], remarks: [] };
   const line = readFirstLine(file);
+  if (line === 'byte-order mark') return `${name}: ${byteOrderMarkText}`;
   if (line === null || line === 'no line')
     return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
   const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
@@ -64,11 +65,12 @@ const fileHeadBytes = 512;
 
 /**
  * Parses the shebang line of a script, such as `#!/usr/bin/env python3`. Returns 'no line' for a text file without a
- * shebang, and null for a binary or unreadable file.
+ * shebang, 'byte-order mark' if such a mark hides the shebang from the system, and null for a binary or unreadable file.
  */
-export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null {
+export function readFirstLine(file: string): ScriptFirstLine | 'no line' | 'byte-order mark' | null {
   const head = readFileHead(file);
   if (head === null || head.includes('\0')) return null;
+  if (head.startsWith('\xef\xbb\xbf#!')) return 'byte-order mark';
   const [line = ''] = head.split('\n');
   const [, interpreter, word = ''] = /^#!\s*(\S+)[ \t]*(.*?)\s*$/.exec(line) ?? [];
   if (interpreter === undefined) return 'no line';
@@ -77,6 +79,10 @@ export function readFirstLine(file: string): ScriptFirstLine | 'no line' | null 
     hasWindowsLineEnd: line.endsWith('\r'),
   };
 }
+
+/** An executable file with this mark is still started: the system gives it to the shell, which suits a shell script. */
+export const byteOrderMarkText =
+  'the file begins with a byte-order mark, which hides its #! line: save the file as UTF-8 without a BOM';
 
 const windowsLineEndsText =
   'the file has Windows line endings, which break its #! line: save the file with Unix line endings (LF)';
@@ -87,7 +93,7 @@ const windowsLineEndsText =
  */
 export function firstLineProblem(file: string): string | null {
   const line = readFirstLine(file);
-  if (line === null || line === 'no line') return null;
+  if (line === null || typeof line === 'string') return null;
   if (line.hasWindowsLineEnd) return windowsLineEndsText;
   const [interpreter = ''] = line.interpreterCommand;
   const { stats, refusal } = lookAt(interpreter);
