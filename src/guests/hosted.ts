@@ -9,7 +9,7 @@
 
 // For the commands `host` and `grade`, which run the user's programs.
 export { type BusyTime, createProcessorReader, MachineLoad, measureOtherLoad } from './programs/machine-load.js';
-export { startCommandOf } from './programs/program-file.js';
+export { startCommandOf, subfolderHint } from './programs/program-file.js';
 export type { HostedCluster } from './session/hosted-cluster.js';
 export { hostPrograms } from './session/hosted-session.js';
 export type { HostedRunPlan } from './session/plan.js';

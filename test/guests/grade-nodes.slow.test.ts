@@ -5,7 +5,6 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { uniqueFileNames, submissionNames } from '../../src/guests/commands/grade/grade.js';
-import { programPaths } from '../../src/guests/commands/grade/node-kind.js';
 import { firstLineProblem } from '../../src/guests/programs/program-file.js';
 import { run } from '../cli/program.js';
 
@@ -24,8 +23,6 @@ function submit(name: string, mode: number): string {
 test.concurrent('the program in each folder is graded, and one that cannot start is reported', async () => {
   const [ann, ben, cem] = [submit('ann', 0o755), submit('ben', 0o644), submit('cem', 0o755)];
   writeFileSync(path.join(cem, 'node.sh'), '#!/bin/sh\r\n');
-  expect(programPaths('node.sh', [ann, ben])).toEqual([`${ann}/node.sh`, `${ben}/node.sh`]);
-  expect(programPaths(`${ann}/node.sh`, [`${ben}/node.sh`])).toEqual([`${ann}/node.sh`, `${ben}/node.sh`]);
   const csv = path.join(folder, 'grades.csv');
   const words = ['-w', 'echo', '--bin', 'node.sh', '--node-count', '2', '--only', 'calm', '--csv', csv];
   const { code, stdout, stderr } = await run('grade', ann, ben, cem, ...words);

@@ -19,7 +19,7 @@ import { fileBytesMax, readUserBytes, readUserFile } from '../../system/user-fil
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../../paxos/settings/groups.js';
 import { formatList } from '../../views/words/words.js';
-import { firstLineProblem, isExecutable, notExecutableWarning } from '../hosted.js';
+import { firstLineProblem, isExecutable, notExecutableWarning, subfolderHint } from '../hosted.js';
 import {
   defaultConf,
   fixedConfPath,
@@ -66,7 +66,9 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
     const name = candidates.find((each) => isFile(path.join(folder, each)));
     return [role, name ?? null] as const;
   });
-  const missing = found.flatMap(([role, name]) => (name === null ? scriptNamesByGroup[role as GroupName][0] : []));
+  const missing = found.flatMap(([role, name]) =>
+    name === null ? scriptNamesByGroup[role as GroupName].slice(0, 1) : [],
+  );
   if (missing.length === found.length && isFile(path.join(folder, pythonMainPath))) {
     const file = config ?? path.join(folder, fixedConfPath);
     const read = isFile(file) ? readUserFile(file, fileBytesMax.courseSettings) : null;
@@ -76,11 +78,11 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
     if (config === null) return { ...place, conventions: pythonConventions(null), remarks: [] };
     return failureResult(`${config}: expected JSON with "clients", "proposers", "acceptors" and "learners"`);
   }
-  const deadLink = missing.find((name) => name !== undefined && isBrokenSymlink(path.join(folder, name)));
+  const deadLink = missing.find((name) => isBrokenSymlink(path.join(folder, name)));
   if (deadLink !== undefined)
     return failureResult(`${path.join(folder, deadLink)}: this symbolic link points to a file that does not exist`);
   if (missing.length > 0)
-    return failureResult(`${folder}: ${missingScriptsText(folder, missing as readonly string[])}`);
+    return failureResult(`${folder}: cannot find ${formatList(missing)}${subfolderHint(folder, missing)}`);
   const scripts = Object.fromEntries(found) as { readonly [Name in GroupName]: string };
   for (const name of Object.values(scripts)) {
     const file = path.join(folder, name);
@@ -104,18 +106,6 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
 }
 
 const failureResult = (reason: string) => ({ ok: false, reason }) as const;
-
-/**
- * Returns the error text for missing scripts. If the scripts are in a subfolder, as in many unpacked archives, the text
- * suggests that subfolder.
- */
-function missingScriptsText(folder: string, missing: readonly string[]): string {
-  const whole = `cannot find ${formatList(missing)}`;
-  const inner = readdirSync(folder, { withFileTypes: true }).find(
-    (entry) => entry.isDirectory() && missing.every((name) => isFile(path.join(folder, entry.name, name))),
-  );
-  return inner === undefined ? whole : `${whole}; try the subfolder ${path.join(folder, inner.name)}`;
-}
 
 const isBrokenSymlink = (file: string): boolean =>
   lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true && linkTargetOf(file) === null;

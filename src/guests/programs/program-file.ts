@@ -1,7 +1,7 @@
 /** Checks whether the operating system can execute a file. If not, tells the user how to fix the problem. */
-import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
-import { lookAt } from '../../system/look-at.js';
+import { accessSync, closeSync, constants, openSync, readdirSync, readSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { accessRefusal, isFile, lookAt } from '../../system/look-at.js';
 import { formatList, shellQuoted } from '../../views/words/words.js';
 
 type StartCommand = {
@@ -29,6 +29,18 @@ export function startCommandOf(name: string): StartCommand | string {
     return `${name}: the file is not executable; to fix this, run: ${chmodCommand([name])}`;
   const [command = '', ...commandArguments] = [...line.interpreterCommand, file];
   return { command, commandArguments, remarks: [notExecutableWarning([basename(name)], [name])] };
+}
+
+/**
+ * Many unpacked archives have one folder more than expected. If a subfolder has all the files that are `missing` from
+ * `folder`, returns a suggestion to append to the error message, and otherwise ''.
+ */
+export function subfolderHint(folder: string, missing: readonly string[]): string {
+  if (accessRefusal(folder, constants.R_OK) !== null) return '';
+  const inner = readdirSync(folder, { withFileTypes: true }).find(
+    (entry) => entry.isDirectory() && missing.every((name) => isFile(join(folder, entry.name, name))),
+  );
+  return inner === undefined ? '' : `; try the subfolder ${join(folder, inner.name)}`;
 }
 
 export function isExecutable(file: string): boolean {

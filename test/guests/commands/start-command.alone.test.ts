@@ -1,12 +1,12 @@
 /** How `host`, `hunt` and `grade` find and start the file that the user names. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import type { Installation } from '../../../src/cli/basics/installation.js';
 import { silentRunOptions, type TestLimits } from '../../../src/guests/commands/grade/attempt.js';
 import { runHuntTest } from '../../../src/guests/commands/grade/hunt-test.js';
-import { createNodeSubmissionKind } from '../../../src/guests/commands/grade/node-kind.js';
+import { createNodeSubmissionKind, locatePrograms } from '../../../src/guests/commands/grade/node-kind.js';
 import { createHuntPlan } from '../../../src/guests/commands/hunt.js';
 
 vi.mock('../../../src/guests/commands/grade/hunt-test.js', () => ({ runHuntTest: vi.fn() }));
@@ -20,6 +20,7 @@ afterAll(() => {
 });
 
 const options = {
+  binInFolder: null,
   workload: 'consensus',
   nodes: 3,
   consistencyModel: 'serializable',
@@ -40,4 +41,20 @@ test('a file with the name of the interpreter is not taken for it, in a search o
     commandArguments: ['node', path.join(folder, 'ann.js'), '-v'],
     remarks: [expect.stringContaining('chmod +x ann.js')],
   });
+});
+
+test('--bin names a file in each folder, or the first of several programs', () => {
+  expect(locatePrograms('node.sh', [folder])).toEqual({ paths: [folder], binInFolder: 'node.sh' });
+  expect(locatePrograms('a.sh', ['b.sh'])).toEqual({ paths: ['a.sh', 'b.sh'], binInFolder: null });
+});
+
+test('a program that is one folder deeper than --bin says is pointed out', () => {
+  mkdirSync('ben/paxos/src', { recursive: true });
+  writeFileSync('ben/paxos/src/node.py', '');
+  const prepare = (binInFolder: string) =>
+    createNodeSubmissionKind({ ...options, binInFolder }, {} as Installation).prepareSubmission('ben');
+  expect([prepare('src/node.py'), prepare('main.py')]).toEqual([
+    { ok: false, reason: 'ben/src/node.py: there is no such file; try the subfolder ben/paxos' },
+    { ok: false, reason: 'ben/main.py: there is no such file' },
+  ]);
 });

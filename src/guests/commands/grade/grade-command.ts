@@ -124,7 +124,7 @@ export function addGradeCommand(
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions, command: Command) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
-      const { gradeSubmissions, submissionNames } = await import('./grade.js');
+      const { gradeSubmissions } = await import('./grade.js');
       const { seed: seedText } = program.opts<RunOptions>();
       const seed = seedText === undefined ? drawSeed() : Number(seedText);
       const isCourse = workload === undefined && bin === undefined;
@@ -142,14 +142,12 @@ export function addGradeCommand(
         const problem = nodesNeededProblem(own);
         if (problem !== null) return setExitCode(exitWithUsageError(problem));
         const nodesNeeded = isLeftOut ? null : (own.nodesNeeded ?? null);
-        const { createNodeSubmissionKind, programPaths } = await import('./node-kind.js');
+        const { createNodeSubmissionKind, locatePrograms } = await import('./node-kind.js');
         const search = searchOf(own, command.getOptionValueSource('nodeCount') !== 'default');
         const options = { workload: workload ?? 'lin-kv', nodes, consistencyModel, seed, nodesNeeded, search } as const;
-        const kind = createNodeSubmissionKind(options, installation);
-        const programs = programPaths(bin, submissions);
-        // If --bin names a file in each folder, the folders name the submissions.
-        const given = programs.length === submissions.length ? submissions : programs;
-        setExitCode(refuseOddPath(given) ?? (await gradeSubmissions(programs, kind, words, submissionNames(given))));
+        const { paths, binInFolder } = locatePrograms(bin, submissions);
+        const kind = createNodeSubmissionKind({ ...options, binInFolder }, installation);
+        setExitCode(refuseOddPath(paths) ?? (await gradeSubmissions(paths, kind, words)));
         return;
       }
       const { createCourseSubmissionKind } = await import('./course-kind.js');

@@ -1,7 +1,7 @@
 /** Grades submissions in which every node runs the same program. Each test injects one kind of fault. */
 import { join } from 'node:path';
 import { noFault } from '../../../faults/settings.js';
-import { type HostedRunPlan, hostPrograms, startCommandOf } from '../../hosted.js';
+import { type HostedRunPlan, hostPrograms, startCommandOf, subfolderHint } from '../../hosted.js';
 import {
   type ConsistencyModel,
   type HostedWorkloadName,
@@ -9,7 +9,7 @@ import {
   outageLimitMs,
 } from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
-import { lookAt } from '../../../system/look-at.js';
+import { isFile, lookAt } from '../../../system/look-at.js';
 import { ownCommand } from '../../../system/own-command.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import type { Attempt, GradeTest, SubmissionKind, TestLimits } from './attempt.js';
@@ -40,6 +40,8 @@ const timeLimitMs = 15_000;
 const slownessViolations: readonly Attempt['cause'][] = ['late', 'nothing-lost', 'right-sum'];
 
 export type NodeGradingOptions = {
+  /** The program's path in each submission's folder. Null if the submissions are the programs. */
+  readonly binInFolder: string | null;
   readonly workload: HostedWorkloadName;
   readonly nodes: number;
   readonly consistencyModel: ConsistencyModel;
@@ -59,7 +61,7 @@ const huntTest: GradeTest = {
 };
 
 export function createNodeSubmissionKind(
-  { workload, nodes, consistencyModel, seed, nodesNeeded, search }: NodeGradingOptions,
+  { binInFolder, workload, nodes, consistencyModel, seed, nodesNeeded, search }: NodeGradingOptions,
   installation: Installation,
 ): SubmissionKind {
   const { guardPath, version: programVersion } = installation;
@@ -74,10 +76,14 @@ export function createNodeSubmissionKind(
     ],
     tests: [...Object.entries(tests).map(([name, { about }]) => ({ name, about })), ...(isConsensus ? [huntTest] : [])],
     prepareSubmission(submission) {
-      const start = startCommandOf(submission);
-      if (typeof start === 'string') return { ok: false, reason: start };
+      const bin = binInFolder === null ? submission : join(submission, binInFolder);
+      const start = startCommandOf(bin);
+      if (typeof start === 'string') {
+        const hint = binInFolder === null || isFile(bin) ? '' : subfolderHint(submission, [binInFolder]);
+        return { ok: false, reason: `${start}${hint}` };
+      }
       const program = {
-        bin: submission,
+        bin,
         programArguments: [],
         workload,
         nodeCount: search?.nodeCount ?? nodes,
@@ -92,7 +98,7 @@ export function createNodeSubmissionKind(
           if (attempt > 0) return null;
           if (name === huntTest.name) return runHuntTest(hunted, limits, installation);
           const plan: HostedRunPlan = {
-            bin: submission,
+            bin,
             ...start,
             folder: null,
             workload,
@@ -143,15 +149,18 @@ function untestedText(nodes: number): string {
   return `not tested: whether the other nodes answer while some are down. To test that, use ${options}`;
 }
 
-/** Returns the path of each submission's program. `bin` is the value of --bin. */
-export function programPaths(bin: string | undefined, submissions: readonly string[]): readonly string[] {
-  if (bin === undefined) return submissions;
+/** Returns all submissions, and where their programs are. `bin` is the value of --bin. */
+export function locatePrograms(
+  bin: string | undefined,
+  submissions: readonly string[],
+): { readonly paths: readonly string[]; readonly binInFolder: string | null } {
+  if (bin === undefined) return { paths: submissions, binInFolder: null };
   const areFolders = submissions.length > 0 && submissions.every(isFolder);
   // There are two ways to use --bin:
   // - `--bin node.py alice/ bob/`: the submissions are folders, and each contains a program node.py.
   // - `--bin *.py`, which the shell expands to `--bin a.py b.py c.py`. Then `bin` is a.py, `submissions` has b.py and
   //   c.py, and all three are programs to grade.
-  return areFolders ? submissions.map((folder) => join(folder, bin)) : [bin, ...submissions];
+  return areFolders ? { paths: submissions, binInFolder: bin } : { paths: [bin, ...submissions], binInFolder: null };
 }
 
 const isFolder = (path: string): boolean => lookAt(path).stats?.isDirectory() === true;
