@@ -70,6 +70,13 @@ test.each([
   expect(exitCode).toBe(2);
 });
 
+test('grade refuses at its start a folder for recordings that cannot be written', async () => {
+  const script = 'mkdir -m 555 kept; "$@"; code=$?; rmdir kept; exit $code';
+  const { exitCode, all } = await runAsUser(script, 'grade', '-w', 'echo', 'none.sh', '--recordings', 'kept');
+  expect(all).toBe('paxos-tui: --recordings kept: you have no write permission');
+  expect(exitCode).toBe(2);
+});
+
 test('an argument that the system cannot look at reaches the program unchanged', async () => {
   const word = 'x'.repeat(300);
   const script = `test "$0 $1" = "${word} package.json/x" && exit 7`;

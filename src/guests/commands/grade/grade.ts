@@ -1,5 +1,5 @@
 /** paxos-tui grade: tests submissions one after the other, each test in a run of its own. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeErrorReason } from '../../../system/line-file.js';
 import { printable } from '../../../views/words/printable.js';
@@ -253,8 +253,10 @@ function outputProblem(files: readonly (string | undefined)[], folder: string | 
       return `${file}: ${writeErrorReason(error)}`;
     }
   }
+  if (folder === undefined) return null;
   try {
-    if (folder !== undefined) mkdirSync(folder, { recursive: true });
+    mkdirSync(folder, { recursive: true });
+    accessSync(folder, constants.W_OK | constants.X_OK);
     return null;
   } catch (error) {
     return `--recordings ${folder}: ${writeErrorReason(error)}`;
