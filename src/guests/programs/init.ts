@@ -78,7 +78,7 @@ function initFailureHint(node: StartedNode, program: Program): string {
   const begun = program.unfinishedLine();
   // The first process of this node answered, so the program flushes its output.
   if (begun === '' && incarnation > 1)
-    return 'It answered at its first start, but printed nothing now. Check what it does with its saved files at a restart';
+    return 'It answered at its first start, but printed nothing now. Check how it recovers from its files';
   if (begun === '') {
     const advice = 'flush the output after each line';
     return `It printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;

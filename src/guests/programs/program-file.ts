@@ -77,7 +77,7 @@ const fileHeadBytes = 512;
 
 /**
  * Parses the shebang line of a script, such as `#!/usr/bin/env python3`. Returns 'no line' for a text file without a
- * shebang, 'byte-order mark' if such a mark hides the shebang from the system, and null for a binary or unreadable file.
+ * shebang, 'byte-order mark' if such a mark hides the shebang, and null for a binary or unreadable file.
  */
 export function readFirstLine(file: string): ScriptFirstLine | 'no line' | 'byte-order mark' | null {
   const head = readFileHead(file);

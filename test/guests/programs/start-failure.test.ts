@@ -31,7 +31,7 @@ test('silence is blamed on a buffer only at the first start', () => {
   expect(reasonOf('python3', 1, 'late')).toContain('stuck in a buffer');
   expect(reasonOf('python3', 2, 'late')).toBe(
     'n0 did not answer the "init" message within 10 s. It answered at its first start, but printed nothing now. ' +
-      'Check what it does with its saved files at a restart',
+      'Check how it recovers from its files',
   );
 });
 
