@@ -173,6 +173,17 @@ describe('the three checks', () => {
     expect(run.checks[2]).toBe('all learned: open (l1 has 3 of 3 values, l2 has 0)');
   });
 
+  test('a learner that ran until the end is counted, even if it printed nothing', () => {
+    const submitted = () => new Run().submits('7', '7', '9').acknowledges(3);
+    const endOf = (run: Run, isShutdown: boolean) => {
+      for (const node of [l1, l2]) run.process(node, { type: 'ending', how: 'kill', isShutdown }).process(node, killed);
+      return learnedExpectationState(run.ends().view, 1000, 1000).text;
+    };
+    expect(endOf(submitted(), true)).toContain('every live learner has 0 of 3 submitted values');
+    expect(endOf(submitted().prints(l1, 0, '7', '7', '9'), true)).toContain('l2 has 0 of 3 submitted values');
+    expect(endOf(submitted(), false)).toContain('no learner is running');
+  });
+
   test('only the unacknowledged values of a killed client may be lost', () => {
     const run = new Run().submits('7', '7', '9').acknowledges(2).process(c1, killed);
     run.prints(l1, 0, '7').prints(l2, 0, '7');

@@ -36,13 +36,16 @@ export function learnerOutputChecks(view: ClusterView): readonly LearnerOutputCh
 
 type LearnedValues = NonNullable<ClusterView['learnedValues']>;
 
-/** Returns the running learners. If the run has ended and none is left, returns those that printed something. */
+/**
+ * Returns the running learners. If the run has ended and none is left, returns those that ran until its end, or printed
+ * something.
+ */
 export function liveLearners(view: ClusterView): readonly NodeView[] {
   const learners = [...view.nodes.values()].filter(({ roles }) => roles.includes('learner'));
   const live = learners.filter(isAlive);
   return live.length > 0 || view.endReason === null
     ? live
-    : learners.filter(({ node }) => view.learnedValues?.linesLearnedBy(node));
+    : learners.filter(({ node, isShutDown }) => isShutDown || view.learnedValues?.linesLearnedBy(node));
 }
 
 function checkSameOrder(view: ClusterView, learned: LearnedValues): LearnerOutputCheck {

@@ -44,6 +44,7 @@ export const createNodeView = (node: NodeId, label: string, roles: readonly Role
   processState: 'starting',
   isSilent: false,
   announcedEnd: null,
+  isShutDown: false,
   pid: null,
   incarnation: 0,
   hasOriginalDisk: true,

@@ -48,6 +48,8 @@ export type NodeView = {
   readonly isSilent: boolean;
   /** How the supervisor said it would end the process. Null if it has announced nothing since the process started. */
   readonly announcedEnd: 'stop' | 'kill' | null;
+  /** Whether the process ran until the run was over, and was ended only for that reason. */
+  readonly isShutDown: boolean;
   readonly pid: number | null;
   /** Number of starts so far. */
   readonly incarnation: number;
