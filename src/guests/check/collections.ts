@@ -8,7 +8,7 @@ import { exactIntegerOf } from '../../schema/exact-json.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import type { Evidence } from '../../checker/verdict/verdict.js';
 import { type Violations, evidence, shortenedText } from '../../checker/verdict/violations.js';
-import type { HostedPropertyName } from './property-sentences.js';
+import { type HostedPropertyName, leftoverFilesHint } from './property-sentences.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { mayBeUndelivered, refusalEvidence, refusalHint, RequestedValues } from './refusals.js';
 
@@ -107,7 +107,7 @@ abstract class FinalReadChecker implements WorkloadChecker {
     return undefined;
   }
 
-  protected reportInventedValue(read: HostedOperation, what: string): void {
+  protected reportInventedValue(read: HostedOperation, what: string, hint: string): void {
     if (read.completion === null || this.#inventors.has(read.node)) return;
     this.#inventors.add(read.node);
     const text = `${this.violations.label(read.node)} ${what}`;
@@ -117,7 +117,8 @@ abstract class FinalReadChecker implements WorkloadChecker {
       { nodes: [read.node] },
     );
     const answered = evidence(read.completion.origin, text);
-    this.#report('nothing-invented', text, asked, answered, this.refusalBehindInvented(read));
+    const refused = this.refusalBehindInvented(read);
+    this.#report('nothing-invented', refused === undefined ? text + hint : text, asked, answered, refused);
   }
 
   /** A sum does not show which requests it contains, so `refused` is offered only as a possible cause. */
@@ -172,7 +173,11 @@ export class ElementSetChecker extends FinalReadChecker {
       const isKnown = this.#asked.see(element, read);
       if (isKnown && (count === 1 || count <= this.#asked.countOf(element))) continue;
       const why = isKnown ? ' more often than clients had sent it' : ', which no client had sent in this run';
-      this.reportInventedValue(read, `returned the value ${shortenedText(element)}${why}`);
+      this.reportInventedValue(
+        read,
+        `returned the value ${shortenedText(element)}${why}`,
+        isKnown ? '' : leftoverFilesHint,
+      );
       return;
     }
     this.hasShownData ||= counts.size > 0;
@@ -252,6 +257,7 @@ export class CounterChecker extends FinalReadChecker {
         operation,
         `returned the counter value ${canonicalJson(operation.completion?.answer.value)}, ` +
           "but no combination of the clients' add requests gives that value",
+        leftoverFilesHint,
       );
   }
 

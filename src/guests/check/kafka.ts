@@ -8,7 +8,7 @@ import { shortenedText, evidence, type Violations } from '../../checker/verdict/
 import { formatQuantity } from '../../views/words/words.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
 import { reportRefusedEffect, RequestedValues } from './refusals.js';
-import type { HostedPropertyName } from './property-sentences.js';
+import { type HostedPropertyName, leftoverFilesHint } from './property-sentences.js';
 import { getOrAdd } from '../../collections/update.js';
 import { firstPlace } from '../../collections/binary-search.js';
 
@@ -275,7 +275,7 @@ export class KafkaChecker implements WorkloadChecker {
     // These two rest on a request that no client made. We report them only if the trace is complete, because an
     // incomplete trace may just lack the request.
     if (property === 'nothing-invented' || property === 'committed-offsets')
-      this.violations.addNeverReportedEvent(property, sentence, first, last);
+      this.violations.addNeverReportedEvent(property, sentence + leftoverFilesHint, first, last);
     else this.violations.addViolation(property, sentence, first, last);
   }
 

@@ -76,3 +76,6 @@ export function checkedProperties({
   const models = consistencyModels.slice(0, consistencyModels.indexOf(consistencyModel) + 1);
   return [...propertiesOfWorkload[workload], ...(workload.startsWith('txn') ? models : [])];
 }
+
+/** Follows the report of a value that no client has sent. A program may keep files outside its node's new folder. */
+export const leftoverFilesHint = '. Files left by an earlier run are one possible cause';

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../paxos/ballot.js';
 import { shortenedText, evidence, type Violations } from '../../checker/verdict/violations.js';
 import { canonicalJson, type HostedOperation, outcomeOf, type WorkloadChecker } from './operation.js';
+import { leftoverFilesHint } from './property-sentences.js';
 import { RequestedValues } from './refusals.js';
 
 type AnsweredOperation = HostedOperation & { readonly completion: NonNullable<HostedOperation['completion']> };
@@ -88,7 +89,7 @@ export class ConsensusChecker extends AnswerChecker {
       const proposed = shortenedText(canonicalJson(request.value));
       this.violations.addNeverReportedEvent(
         'validity',
-        `${this.label(node)} decided ${shown}, which nobody had proposed in this run`,
+        `${this.label(node)} decided ${shown}, which nobody had proposed in this run${leftoverFilesHint}`,
         evidence(callOrigin, `${this.label(client)} proposed ${proposed}`),
         answered,
       );

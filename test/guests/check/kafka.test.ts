@@ -1,6 +1,7 @@
 /** The Kafka-style workload, with one log per key: which values a poll must not return, and which it may omit. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
+import { leftoverFilesHint } from '../../../src/guests/check/property-sentences.js';
 import { seededRandom } from '../../../src/faults/random.js';
 import { exactJsonInteger } from '../../../src/schema/exact-json.js';
 import { type Exchange, traceOf } from './exchanges.js';
@@ -113,17 +114,17 @@ describe('wrong answers', () => {
     [
       [poll(0, [[5, 1]])],
       'nothing-invented: at 0.002 s, n1 reported the value 1 at offset 5 of Kafka log "k". ' +
-        'But no client had added that value to that log in this run',
+        `But no client had added that value to that log in this run${leftoverFilesHint}`,
     ],
     [
       [commit(4), commit(2), committed(6)],
       'committed-offsets: at 0.006 s, n1 claimed that Kafka log "k" is marked as read up to offset 6. ' +
-        'But no client had marked it beyond offset 4',
+        `But no client had marked it beyond offset 4${leftoverFilesHint}`,
     ],
     [
       [committed(1)],
       'committed-offsets: at 0.002 s, n1 claimed that Kafka log "k" is marked as read up to offset 1. ' +
-        'But no client had marked any of it as read',
+        `But no client had marked any of it as read${leftoverFilesHint}`,
     ],
     [
       [

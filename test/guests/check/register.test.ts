@@ -4,6 +4,7 @@ import { Violations } from '../../../src/checker/verdict/violations.js';
 import { seededRandom } from '../../../src/faults/random.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
 import type { HostedOperation } from '../../../src/guests/check/operation.js';
+import { leftoverFilesHint } from '../../../src/guests/check/property-sentences.js';
 import type { MessageBody } from '../../../src/schema/hosted-settings.js';
 import { checkLinearizable } from '../../../src/guests/check/register-order.js';
 import {
@@ -113,7 +114,7 @@ describe('other histories are reported with their shortest counterexample', () =
     [
       'a read of a value that was never written',
       '1w3@1-2 2r7@3-4',
-      'c2 read the value 7 from key k, but nobody had written the value 7 in this run',
+      `c2 read the value 7 from key k, but nobody had written the value 7 in this run${leftoverFilesHint}`,
       1,
     ],
     [

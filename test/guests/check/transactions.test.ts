@@ -1,6 +1,7 @@
 /** Compares the checker for transactions with a slow one that tries all orders, on small random histories. */
 import { describe, expect, test } from 'vitest';
 import { Violations } from '../../../src/checker/verdict/violations.js';
+import { leftoverFilesHint } from '../../../src/guests/check/property-sentences.js';
 import type { HostedOperation } from '../../../src/guests/check/operation.js';
 import { checkedProperties } from '../../../src/guests/check/property-sentences.js';
 import { TransactionChecker } from '../../../src/guests/check/transactions.js';
@@ -200,6 +201,12 @@ test('reading 0 from a missing key is a violation, and the message says to retur
     'your program must return null, not 0';
   expect(violationsOf([reading(0)], 'read-uncommitted', false)).toMatchObject([{ property: 'nothing-invented', text }]);
   expect(violationsOf([reading(null)], 'strict-serializable', false)).toEqual([]);
+});
+
+test('reading any other value that nobody wrote names leftover files', () => {
+  const reading: Transaction = { steps: [['r', 8, 3]], outcome: 'done', calledAt: 0, answeredAt: 1 };
+  const text = `c1 read the value 3 from key 8, but nobody had written that value yet${leftoverFilesHint}`;
+  expect(violationsOf([reading], 'read-uncommitted', false)).toMatchObject([{ text }]);
 });
 
 type Planned = readonly [Transaction['outcome'], ...Step[]];

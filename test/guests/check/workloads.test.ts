@@ -1,6 +1,7 @@
 /** The checks of hosted workloads, on correct and wrong answers and on incomplete runs. */
 import { describe, expect, test } from 'vitest';
 import { createJudge } from '../../../src/checker/judge.js';
+import { leftoverFilesHint } from '../../../src/guests/check/property-sentences.js';
 import type { HostedWorkloadName } from '../../../src/schema/hosted-settings.js';
 import { type Exchange, traceOf } from './exchanges.js';
 
@@ -132,7 +133,7 @@ describe('wrong answers', () => {
         [{ type: 'broadcast', message: 5 }, ok('broadcast')],
         [{ type: 'read' }, ok('read', { messages: [7] })],
       ],
-      'nothing-invented: n2 returned the value 7, which no client had sent in this run',
+      `nothing-invented: n2 returned the value 7, which no client had sent in this run${leftoverFilesHint}`,
     ],
     [
       'broadcast',
@@ -152,7 +153,7 @@ describe('wrong answers', () => {
         [{ type: 'read' }, ok('read', { value: 6 })],
       ],
       'nothing-invented: n2 returned the counter value 6, ' +
-        "but no combination of the clients' add requests gives that value",
+        `but no combination of the clients' add requests gives that value${leftoverFilesHint}`,
     ],
     ...[6, -3].map((value): [HostedWorkloadName, readonly Exchange[], string] => [
       'pn-counter',
@@ -162,7 +163,7 @@ describe('wrong answers', () => {
         [{ type: 'read' }, ok('read', { value })],
       ],
       `nothing-invented: n1 returned the counter value ${value}, ` +
-        "but no combination of the clients' add requests gives that value",
+        `but no combination of the clients' add requests gives that value${leftoverFilesHint}`,
     ]),
     [
       'lin-kv',
@@ -170,7 +171,7 @@ describe('wrong answers', () => {
         [{ type: 'write', key: 1, value: 5 }, ok('write')],
         [{ type: 'read', key: 1 }, ok('read', { value: 4 })],
       ],
-      'linearizability: c2 read the value 4 from key 1, but nobody had written the value 4 in this run',
+      `linearizability: c2 read the value 4 from key 1, but nobody had written the value 4 in this run${leftoverFilesHint}`,
     ],
     [
       'consensus',
@@ -192,7 +193,7 @@ describe('wrong answers', () => {
     [
       'consensus',
       [[{ type: 'propose', value: 1 }, ok('propose', { value: null })]],
-      'validity: n1 decided null, which nobody had proposed in this run',
+      'validity: n1 decided null, which nobody had proposed in this run. Files left by an earlier run are one possible cause',
     ],
   ])('%s', (workload, exchanges, sentence) => {
     const { state, said } = verdictOf(workload, exchanges);
@@ -256,8 +257,8 @@ test('the verdict is unknown if the run has no final reads', () => {
 test('a node that repeatedly returns an invented value is reported once', () => {
   const read: Exchange = [{ type: 'read' }, ok('read', { value: [7] })];
   expect(verdictOf('g-set', [read, read, read, read]).said).toEqual([
-    'nothing-invented: n1 returned the value 7, which no client had sent in this run',
-    'nothing-invented: n2 returned the value 7, which no client had sent in this run',
+    `nothing-invented: n1 returned the value 7, which no client had sent in this run${leftoverFilesHint}`,
+    `nothing-invented: n2 returned the value 7, which no client had sent in this run${leftoverFilesHint}`,
   ]);
 });
 
