@@ -27,6 +27,10 @@ describe('the help', () => {
     expect((await runHere('help', 'sim')).stdout).toBe(page);
   });
 
+  test.each(['grade', 'hunt'])('of %s shows --seed, which its report tells the user to give', async (command) => {
+    expect(await linesOf('help', command)).toContainEqual(expect.stringMatching(/^ {2}--seed <number> /));
+  });
+
   test('refuses an unknown command', async () => {
     expect(await runHere('help', 'chekc')).toMatchObject({ code: 2, stderr: expect.stringContaining('check?') });
   });

@@ -44,6 +44,12 @@ Exit codes:
   4  the verdict is unknown: a check gave up, or a search tested nothing
 `;
 
+const generalOptionsText = `
+General options that also apply:
+  --seed <number>  seed for the search's random choices (default: a new one)
+  --json           print the result as JSON
+  --record <file>  save the failing run, for "check", "why" and "replay"`;
+
 export function addHuntCommand(
   program: Command,
   installation: Installation,
@@ -69,6 +75,7 @@ export function addHuntCommand(
     )
     .option('--out <file>', 'save the steps of a failing run to this file (default: hunt-SEED.txt)')
     .option('--replay <file>', 'repeat the steps saved in this file instead of searching')
+    .addHelpText('after', generalOptionsText)
     .addHelpText('after', helpText)
     .action(
       async (

@@ -83,6 +83,11 @@ Exit codes:
   4  no test failed, but some have no verdict ("unknown" or "too busy")
 `;
 
+const generalOptionsText = `
+General options that also apply:
+  --seed <number>  seed for the faults and requests, which are the same for all
+                   submissions (default: a new one)`;
+
 type GradeCommandOptions = GradeOptions & {
   readonly config?: string;
   readonly mayLeave?: true;
@@ -121,6 +126,7 @@ export function addGradeCommand(
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
     )
     .option('--may-leave', 'run even if multicast messages might leave this machine and reach other computers')
+    .addHelpText('after', generalOptionsText)
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions, command: Command) => {
       const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
