@@ -14,6 +14,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { NetworkParticipant, TraceReporter } from '../programs/trace-reports.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
+import { formatThousands } from '../../views/words/words.js';
 
 export type HostedEnvelope = {
   readonly key: MessageKey;
@@ -37,7 +38,11 @@ export type NetworkOptions<Mail extends Envelope> = {
   readonly deliver: (envelope: Mail) => void;
   /** Returns the message type as the program names it. Fault rules can match on this type. */
   readonly messageTypeOf: (envelope: Mail) => string;
+  readonly warn: (text: string) => void;
 };
+
+/** Each delayed message costs memory until it arrives. Only a flood under a delay of seconds reaches this number. */
+export const delayedMessagesMax = 100_000;
 
 export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
   readonly #options: NetworkOptions<Mail>;
@@ -48,6 +53,7 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
   /** The faults that apply to messages from and to clients. */
   #clientFaults: FaultSettings;
   #isQuiet = true;
+  #hasOverflowed = false;
 
   constructor(settings: FaultSettings, options: NetworkOptions<Mail>) {
     this.#options = options;
@@ -76,13 +82,14 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
     const settings = isClient(from.node) || isClient(to.node) ? this.#clientFaults : this.faultSettings;
     const copy = { key, to: to.node, type: `json:${this.#options.messageTypeOf(envelope)}` as const };
     const bursts = this.#links.updateLinkBursts(this.faultSettings, copy);
-    const delaysMs = drawDeliveryDelays(
+    const drawnMs = drawDeliveryDelays(
       settings,
       paces.full,
       copy,
       // Messages to or from a client use `#clientFaults`, and are exempt from bursts of loss.
       settings === this.faultSettings ? bursts : undefined,
     );
+    const delaysMs = drawnMs.filter((delayMs) => delayMs === 0 || this.#admitDelayed());
     const fate = deliveryFaultOf(delaysMs, paces.full);
     if (fate !== null) traceReporter.reportMessageFate(to, key, fate.fate, fate.delayMs);
     const isHeld = isHeldByRule(settings, copy);
@@ -104,6 +111,18 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
 
   close(): void {
     for (const timer of this.#timers) clearTimeout(timer);
+  }
+
+  /** Whether there is room for another delayed message. Warns the first time that there is none. */
+  #admitDelayed(): boolean {
+    if (this.#timers.size < delayedMessagesMax) return true;
+    if (!this.#hasOverflowed)
+      this.#options.warn(
+        `${formatThousands(delayedMessagesMax)} delayed messages are in flight, which is the limit, ` +
+          'so further ones are lost: send fewer messages, or shorten the delay',
+      );
+    this.#hasOverflowed = true;
+    return false;
   }
 
   #schedule(delayMs: number, act: () => void): void {

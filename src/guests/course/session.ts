@@ -130,6 +130,7 @@ class CourseSession {
         isClient: () => false,
         deliver: (datagram) => this.#deliver(datagram),
         messageTypeOf: ({ text }) => hostedMessageParts(text).type,
+        warn: (text) => this.#run.note('warning', text),
       },
     );
     this.#programs = new HostedPrograms({

@@ -151,6 +151,7 @@ class HostedSession {
         isClient: (node) => configuration.clients.includes(node),
         deliver: (envelope) => this.#deliver(envelope),
         messageTypeOf: ({ body }) => String(body.type),
+        warn: (text) => this.#run.note('warning', text),
       },
     );
     this.#programs = new HostedPrograms({

@@ -1,7 +1,7 @@
 /** Fault rules in the network between hosted programs and their clients. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { noFault } from '../../../src/faults/settings.js';
-import { HostedNetwork } from '../../../src/guests/clients/network.js';
+import { delayedMessagesMax, HostedNetwork } from '../../../src/guests/clients/network.js';
 import type { NetworkParticipant } from '../../../src/guests/programs/trace-reports.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 
@@ -27,6 +27,7 @@ test('a rule for a message type applies only to messages of exactly that type', 
       isClient: () => false,
       deliver: ({ name }) => arrived.push(name),
       messageTypeOf: ({ name }) => name,
+      warn: () => {},
     },
   );
   const keyOf = (step: number) => ({ from: from.node, incarnation: 1, step, part: 0 });
@@ -40,6 +41,7 @@ test('a rule for a message type applies only to messages of exactly that type', 
 function networkWith(rules: readonly object[]) {
   const seats = [0, 1, 2].map((node) => ({ node: nodeId(node), name: `n${node}`, incarnation: 1, sequence: 0 }));
   const arrived: number[] = [];
+  const warnings: string[] = [];
   const network = new HostedNetwork(
     { seed: 1, rules: rules.map((rule) => ({ ...noFault, ...rule })), groups: [] },
     {
@@ -47,12 +49,14 @@ function networkWith(rules: readonly object[]) {
       isClient: (node) => node === 2,
       deliver: ({ to }: { to: NetworkParticipant }) => arrived.push(to.node),
       messageTypeOf: () => 'x',
+      warn: (text) => warnings.push(text),
     },
   );
   let step = 0;
   return {
     network,
     arrived,
+    warnings,
     send(from: number, to: number) {
       const key = { from: nodeId(from), incarnation: 1, step: step++, part: 0 };
       network.send({ key, from: seats[from] as NetworkParticipant, to: seats[to] as NetworkParticipant });
@@ -89,4 +93,20 @@ test('a held message can be released, but not after its receiver has exited', ()
   expect(arrived).toEqual([1]);
   network.dropMessagesFor(nodeId(1));
   expect(network.release(nodeId(1), second, 'deliver')).toBe(false);
+});
+
+test('delayed messages beyond the limit are lost, with one warning, and clients still get through', {
+  tags: 'slow',
+}, () => {
+  const timers: (() => void)[] = [];
+  const spy = vi.spyOn(globalThis, 'setTimeout').mockImplementation((act) => timers.push(act) as never);
+  onTestFinished(() => spy.mockRestore());
+  const { arrived, warnings, send } = networkWith([{ delayMinMs: 5_000, delayMaxMs: 5_000 }]);
+  for (let count = 0; count < delayedMessagesMax + 2; count++) send(0, 1);
+  send(0, 2);
+  expect([timers.length, arrived]).toEqual([delayedMessagesMax, [2]]);
+  timers[0]?.();
+  send(0, 1);
+  expect(timers.length).toBe(delayedMessagesMax + 1);
+  expect(warnings).toEqual([expect.stringContaining('100,000 delayed messages are in flight')]);
 });
