@@ -105,7 +105,7 @@ inPrivate.concurrent('the mistake of an incorrect program is reported', () => {
       1,
       /needs-quorum: l\d learned "\d+" without a quorum\. .* never had the 2 running acceptors that a quorum needs/,
     ],
-    ['right', ['--values', '0', '--time-limit', '1'], 3, /safety is unknown: no learner printed a value/],
+    ['right', ['--values', '0', '--time-limit', '1'], 4, /safety is unknown: no learner printed a value/],
     ['ends', [], 3, /a\d failed to start: acceptor.sh ended with code 1 .* Its last output was "ModuleNotFoundError/],
     ['deaf', [], 3, /a\d did not start listening for multicast messages within \d+ s/],
   ] as const;
