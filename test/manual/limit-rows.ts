@@ -9,6 +9,7 @@ import { eventsMax, runsMax, stepsMax } from '../../src/cli/scenarios/lecture.js
 import { delayMaxMs } from '../../src/faults/grammar/fault-grammar.js';
 import { clientCountMax } from '../../src/guests/commands/host.js';
 import { testCountMax } from '../../src/guests/commands/maelstrom-options.js';
+import { delayedMessagesMax } from '../../src/guests/clients/network.js';
 import { inFlightMax } from '../../src/guests/hunt/cluster-state.js';
 import { lineMebibytesMax } from '../../src/guests/programs/program.js';
 import { operationLengthMax } from '../../src/paxos/encoding/command.js';
@@ -83,7 +84,7 @@ const limits = {
   '`ask`': `${count(questionLengthMax)} characters`,
   '`play` without a scenario': `${participantsMax} nodes`,
   '`play --votes`': `${votingAcceptorsMax} acceptors; ballots up to ${count(typedRoundMax)}; ${votedValueLengthMax} characters in a value; ${count(searchedStatesMax)} searched states`,
-  '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\``,
+  '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\`, ${count(delayedMessagesMax)} delayed messages in flight`,
   '`hunt`': `${count(inFlightMax)} messages in flight`,
   '`export --as html`': `${count(pageRecordsMax)} records`,
   '`export --as svg`, `mermaid`': `${arrowsMax.svg} and ${arrowsMax.mermaid} arrows`,

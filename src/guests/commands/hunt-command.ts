@@ -40,7 +40,8 @@ Exit codes:
   0  no violation was found
   1  a property is violated, or a node exited by itself
   2  bad usage, or no such program
-  3  the nodes do not start or answer
+  3  the program cannot be searched: its nodes do not start or answer, flood
+     the network, or remember an earlier run
   4  the verdict is unknown: a check gave up, or a search tested nothing
 `;
 

@@ -1,5 +1,5 @@
 /** What `hunt` and `grade` report after a search that goes wrong in a chosen way. Clusters and time are stand-ins. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,13 +8,13 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { gradeSubmissions } from '../../../src/guests/commands/grade/grade.js';
 import { createNodeSubmissionKind } from '../../../src/guests/commands/grade/node-kind.js';
 import { runHuntCommand } from '../../../src/guests/commands/hunt.js';
+import type { SchedulePlan } from '../../../src/guests/hunt/random-schedule.js';
 
-/** The first two clusters are asked for leftovers, and the next three show the habits. */
-type Run = { readonly number: number; readonly isFresh: boolean; readonly isRandom: boolean };
 type End = 'passes' | 'violates' | 'exits' | 'is late' | 'gives up' | 'floods' | 'signal' | 'time limit' | 'refuses';
 
 const world = vi.hoisted(() => ({
-  endOf: (_run: Run): End => 'passes',
+  /** Runs count from 1. The first two ask for leftovers, and the next three show the habits. */
+  endOf: (_run: number): End => 'passes',
   answerTo: (value: unknown): unknown => value,
   runCount: 0,
   runMs: 0,
@@ -53,8 +53,8 @@ vi.mock('../../../src/cli/basics/interruption.js', () => ({
   }),
 }));
 vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
-  async playRandomSchedule(cluster: any, { workload }: any) {
-    const step = await cluster.perform({ type: 'ask' }, undefined, true);
+  async playRandomSchedule(cluster: { end: End; perform(command: object): unknown }, { workload }: SchedulePlan) {
+    const step = await cluster.perform({ type: 'ask' });
     const request = workload.nextRequest();
     if (cluster.end !== 'refuses') workload.observeAnswer(request, { value: world.answerTo(request.value) }, 1);
     return [step];
@@ -65,18 +65,16 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
     // So only one cluster runs at a time.
     firstStartMs = 9_000;
     inFlight = [];
-    startCount = 0;
     end: End | null = null;
     async start() {
-      this.startCount++;
       this.end = null;
       await nextTurn();
       return null;
     }
-    async perform(command: object, _request: unknown, isRandom = false) {
+    async perform(command: object) {
       if (this.end !== null) return { command, answer: [] };
       world.nowMs += world.runMs;
-      this.end = world.endOf({ number: ++world.runCount, isFresh: this.startCount === 1, isRandom });
+      this.end = world.endOf(++world.runCount);
       if (this.end === 'signal') world.interrupt();
       if (this.end === 'time limit') {
         world.nowMs += 600_000;
@@ -136,10 +134,12 @@ function hunt(timeLimit = 60): Promise<number> {
 
 function grade(only = ['hunt']): Promise<number> {
   const search = { nodeCount: 1, faults: [] };
-  const options = { workload: 'consensus', nodes: 1, seed: 1, nodesNeeded: null, search };
+  const options = { binInFolder: null, workload: 'consensus', nodes: 1, seed: 1, nodesNeeded: null, search };
   const kind = createNodeSubmissionKind(options as never, {} as never);
   const csv = path.join(world.folder, 'grades.csv');
-  return gradeSubmissions([process.execPath], kind, { only, timeLimit: 600, csv }, ['ann']);
+  const bin = path.join(world.folder, 'ann');
+  writeFileSync(bin, '', { mode: 0o755 });
+  return gradeSubmissions([bin], kind, { only, timeLimit: 600, csv });
 }
 
 const mark = (): string | undefined => /^ann {2,}(.+?) {2,}/m.exec(output)?.[1];
@@ -147,10 +147,10 @@ const mark = (): string | undefined => /^ann {2,}(.+?) {2,}/m.exec(output)?.[1];
 /** The runs from the given number on end in these ways, and all others pass. */
 const from =
   (first: number, ...ends: End[]) =>
-  ({ number }: Run): End =>
-    ends[number - first] ?? 'passes';
+  (run: number): End =>
+    ends[run - first] ?? 'passes';
 
-const cases: [string, (run: Run) => End, string, number, RegExp][] = [
+const cases: [string, (run: number) => End, string, number, RegExp][] = [
   ['nothing', from(1), 'ok', 0, /no property was violated: tried 1\d\d /],
   ['a check that gives up', from(20, 'gives up'), 'unknown', 4, /in at least one schedule, it was too much; tried/],
   ['a suspicion whose replay passes', from(20, 'violates'), 'ok', 0, /no property was violated/],
@@ -210,7 +210,7 @@ test.each<[string, End[], string, RegExp]>([
   await grade();
   expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
   // An attempt that was discarded leaves no folder.
-  expect(readdirSync(world.folder).length).toBe(label === 'unknown' ? 1 : 2);
+  expect(readdirSync(world.folder).some((name) => name.startsWith('hunt-'))).toBe(label !== 'unknown');
 });
 
 test('after ctrl-c, the table and the CSV file have the violation, and name its schedule', async () => {
@@ -224,7 +224,7 @@ test('after ctrl-c, the table and the CSV file have the violation, and name its 
 });
 
 test('a schedule that was shortened to the end does not say otherwise', async () => {
-  world.endOf = ({ number }) => (number >= 20 ? 'violates' : 'passes');
+  world.endOf = (run) => (run >= 20 ? 'violates' : 'passes');
   await hunt();
   expect(output).toContain('Below is the shortest failing schedule found');
 });

@@ -46,9 +46,10 @@ folders instead, use --bin to say which file to run in each folder.
 The test "calm" injects no faults. The tests "delay", "loss", "partition",
 "pause" and "kill" each inject the fault that they are named after.
 
-With -w consensus, the last test is "hunt". It searches for a minute, as
-"paxos-tui hunt" does, on three nodes unless you give --node-count. If --only
-names other tests but not "kill", the search kills no node.
+With -w consensus, the last test is "hunt". It searches as "paxos-tui hunt"
+does, for a minute and until it has tried 100 schedules, on three nodes unless
+you give --node-count. If --only names other tests but not "kill", the search
+kills no node.
 
 --nodes-needed N adds the test "survive". It kills all but N nodes, which then
 have ${outageLimitMs / 1_000} s to answer requests again. The dead restart with their files intact,
@@ -65,6 +66,8 @@ Reading the table of results:
   unknown   the answers prove nothing; for example, no read showed a write
   too busy  the result does not count, because other software was
             slowing this machine down
+  no start  the nodes did not answer "init", or the scripts did not start
+  -         the test was not run; the lines below the table say why
 
 Examples:
   # Grade all submissions, and save the results:

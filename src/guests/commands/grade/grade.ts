@@ -44,7 +44,6 @@ export async function gradeSubmissions(
   submissions: readonly string[],
   kind: SubmissionKind,
   options: GradeOptions,
-  names: readonly string[] = submissionNames(submissions),
 ): Promise<number> {
   const { csv, junit, recordings, only } = options;
   if (submissions.length === 0)
@@ -62,6 +61,7 @@ export async function gradeSubmissions(
   const tests = kind.tests.filter(({ name }) => only?.includes(name) ?? true);
   const interruption = watchForInterruption();
   const grades: Grade[] = [];
+  const names = submissionNames(submissions);
   const files = uniqueFileNames(names);
   for (const [index, submission] of submissions.entries()) {
     if (interruption.receivedSignal() !== null) break;
