@@ -46,7 +46,9 @@ const outageCommandsMax = 5_000;
 const retryAfterCommands = 8;
 /** Maximum number of times that a schedule waits for the timers of programs. */
 const waitsMax = 10;
-/** After this many kills, an answer leads to a kill only of a node that has had none. A restart is slow. */
+/** The most kills in one schedule. A restart can take as long as all other commands together. */
+export const killsMax = 6;
+/** After this many kills, an answer leads to a kill only of a node that has had none. */
 const killsEnough = 2;
 /** Errors that are the result of a request ("key does not exist", "precondition failed"), rather than a refusal. */
 const resultErrorCodes: ReadonlySet<unknown> = new Set([20, 22]);
@@ -67,6 +69,7 @@ export async function playRandomSchedule(
   const killed: string[] = [];
   const deciders = new Set<string>();
   const play = async (command: HuntCommand): Promise<boolean> => {
+    if (command.type === 'kill' && (!faults.includes('kill') || killed.length >= killsMax)) return false;
     const step = await cluster.perform(command);
     if (step !== null) played.push(step);
     if (step?.command.type === 'kill') killed.push(step.command.node);
@@ -78,7 +81,7 @@ export async function playRandomSchedule(
     return step !== null;
   };
   for (const command of beginning) {
-    if (cluster.failure !== null || isOver()) return played;
+    if (cluster.isOver || isOver()) return played;
     await play(
       command.type === 'ask' ? { ...command, body: workload.nextRequest(clientIndexOf(command.client)) } : command,
     );
@@ -110,7 +113,7 @@ export async function playRandomSchedule(
     isTimed && performance.now() - sinceMs > share * scheduleMsFor(cluster.longestPauseMs);
   if (hasRounds && names.length >= roundsNodesMin) {
     const shouldStop = (): boolean => cluster.isOver || isOver() || isLate(1 / 3) || played.length >= commandsMax;
-    await playRounds({ cluster, random, play, requestTo, shouldStop, deciders, mayKill: faults.includes('kill') });
+    await playRounds({ cluster, random, play, requestTo, shouldStop, deciders });
     if (deciders.size > 0) return played;
   }
   const planRequest = (due: number, node?: string): void => {
@@ -136,7 +139,7 @@ export async function playRandomSchedule(
     cluster.clients.filter(({ pendingTarget }) => pendingTarget?.name === node).length;
   /**
    * Kills the node, and plans its restart, and one new client request for each request that was lost. Returns when the
-   * restart is due, or null if the node was not running.
+   * restart is due, or null if the node was not killed.
    */
   const kill = async (node: string, now: number): Promise<number | null> => {
     const lostRequests = waitingFor(node);
@@ -148,11 +151,11 @@ export async function playRandomSchedule(
   };
   /**
    * Sometimes kills a node right after it has sent a message. This exposes a program that forgets what it has just
-   * promised or accepted.
+   * promised or accepted. With more requests it does so more rarely, or the first ones would use up `killsMax`.
    */
   const killAfterSending = async (node: string, now: number): Promise<void> => {
     const isBusy = waitingFor(node) > 0;
-    if (!(isBusy && sparesBusyNodes) && isLucky(isBusy ? 8 : 2)) await kill(node, now);
+    if (!(isBusy && sparesBusyNodes) && isLucky(requestCount * (isBusy ? 4 : 1))) await kill(node, now);
   };
   /**
    * Kills a node right after it has answered a client, about once in a schedule, and later asks it again. This exposes
@@ -160,7 +163,7 @@ export async function playRandomSchedule(
    */
   const killAfterAnswering = async (now: number): Promise<void> => {
     const node = cluster.answerer;
-    if (!hasKill || node === null || cluster.failure !== null) return;
+    if (!hasKill || node === null || cluster.isOver) return;
     if (killed.length >= killsEnough && killed.includes(node)) return;
     if ((waitingFor(node) > 0 && sparesBusyNodes) || !isLucky(requestCount)) return;
     const due = await kill(node, now);
@@ -169,7 +172,7 @@ export async function playRandomSchedule(
 
   const isCut = isTimed && hasOutage && names.length > 1;
   const sent = new Map<InFlight, { readonly at: number; readonly due: number }>();
-  for (let now = 0, waits = 0; played.length < commandsMax && cluster.failure === null; now++) {
+  for (let now = 0, waits = 0; played.length < commandsMax && !cluster.isOver; now++) {
     if (isOver()) return played;
     if (isLate(isCut ? 1 / 3 : 1)) break;
     for (const message of cluster.inFlight) {
@@ -217,14 +220,12 @@ export async function playRandomSchedule(
       if (!cluster.isOver && !isLucky(4)) await play({ type: 'lose', from, to, words });
   }
   if (isCut) {
-    for (const node of names)
-      if (cluster.failure === null && !cluster.isUp(node)) await play({ type: 'restart', node });
-    const shouldStop = (): boolean =>
-      cluster.failure !== null || isOver() || isLate(1) || played.length >= outageCommandsMax;
+    for (const node of names) if (!cluster.isOver && !cluster.isUp(node)) await play({ type: 'restart', node });
+    const shouldStop = (): boolean => cluster.isOver || isOver() || isLate(1) || played.length >= outageCommandsMax;
     await playOutage({ cluster, random, play, requestTo, shouldStop });
     if (isOver()) return played;
   }
-  if (workload.finalRead !== null && cluster.failure === null) await play({ type: 'read-all' });
+  if (workload.finalRead !== null && !cluster.isOver) await play({ type: 'read-all' });
   return played;
 }
 
