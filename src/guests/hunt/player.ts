@@ -78,9 +78,9 @@ export class Player {
   }
 
   /** Plays the steps, and stops at the first failed check. Skips impossible ones. */
-  async playSteps(steps: readonly HuntStep[], options: StepOptions & { isFresh: boolean }): Promise<PlayedSchedule> {
+  async playSteps(steps: readonly HuntStep[], options: StepOptions & Omit<Play, 'perform'>): Promise<PlayedSchedule> {
     const perform = (cluster: HuntedCluster) => performSteps(cluster, steps, { ...options, mayGuess: true });
-    return await this.play({ isFresh: options.isFresh, perform });
+    return await this.play({ ...options, perform });
   }
 
   /**
@@ -155,8 +155,10 @@ async function performSteps(
     const { searchedMs } = cluster;
     const step = await cluster.perform(command, request);
     if (step === null) continue;
-    // The step has waited for a timer. A replay learns of slow timers only from a `wait`.
-    if (mayGuess && cluster.searchedMs > searchedMs && !played.some(isWait)) played.push(waitStep);
+    // The step has waited for a timer. A replay learns of slow timers only from a `wait`, and the search waits for a
+    // retry only at one.
+    const needsWait = cluster.longestPauseMs === 0 || !played.some(isWait);
+    if (mayGuess && cluster.searchedMs > searchedMs && needsWait) played.push(waitStep);
     played.push(step);
   }
   while (!cluster.isOver && !isOver() && played.length < stepsMax) {

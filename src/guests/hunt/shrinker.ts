@@ -57,9 +57,9 @@ export class Shrinker {
       result.failure?.property === first.failure.property &&
       result.isLate === first.isLate &&
       compareSizes(result, best) < 0;
-    const replaceBy = async (steps: readonly HuntStep[]): Promise<boolean> => {
+    const replaceBy = async (steps: readonly HuntStep[], timing = player.timing): Promise<boolean> => {
       if (player.isClosed || isOver()) return false;
-      const tried = await player.playSteps(steps, { isFresh: false, stepsMax: best.played.length - 1, isOver });
+      const tried = await player.playSteps(steps, { isFresh: false, timing, stepsMax: best.played.length - 1, isOver });
       // A guess takes so long to confirm that only the last one is.
       const result = isSimpler(tried) && !tried.isGuess ? await player.confirm(tried) : tried;
       if (player.isClosed) return false;
@@ -71,9 +71,11 @@ export class Shrinker {
     const remove = (isRemoved: (step: PlayedCommand) => boolean): Promise<boolean> =>
       replaceBy(best.played.filter((step) => !isRemoved(step)));
     // A restart takes time, and the bug may need it only because a timer runs out meanwhile.
-    const removeKills = async (kills: readonly HuntCommand[]): Promise<boolean> =>
-      (await remove(({ command }) => kills.includes(command))) ||
-      (mayHaveTimers(player) && (await replaceBy(withWaitsFor(kills, best.played))));
+    const removeKills = async (kills: readonly HuntCommand[]): Promise<void> => {
+      const rest = best.played.filter(({ command }) => !kills.includes(command));
+      if ((await replaceBy(rest)) || player.timing.hasRetryTimer !== true) return;
+      await replaceBy(rest, { ...player.timing, isPatient: true });
+    };
     // `read-all` delivers every message anyway. Without these steps, later replays need not wait for timers.
     const isDelivery = (step: PlayedCommand): boolean => isWait(step) || step.command.type === 'deliver';
     if (first.played.at(-1)?.command.type === 'read-all' && first.played.some(isDelivery)) await remove(isDelivery);
@@ -117,17 +119,11 @@ export class Shrinker {
   }
 }
 
-const mayHaveTimers = ({ timing }: Player): boolean => timing.longestPauseMs > 0 || timing.hasRetryTimer !== false;
-
 const killsOf = ({ played }: PlayedSchedule): readonly HuntCommand[] =>
   played.map(({ command }) => command).filter(({ type }) => type === 'kill');
 
 const requestsOf = ({ played }: PlayedSchedule): readonly (number | undefined)[] =>
   played.flatMap(({ command, request }) => (command.type === 'ask' ? [request] : []));
-
-/** Puts a `wait` in the place of each of these kills. The restart that follows is then impossible, and is skipped. */
-const withWaitsFor = (kills: readonly HuntCommand[], steps: readonly HuntStep[]): readonly HuntStep[] =>
-  steps.map((step) => (kills.includes(step.command) ? waitStep : step));
 
 const withWaits = (steps: readonly HuntStep[], count: number): readonly HuntStep[] =>
   steps.flatMap((step) =>

@@ -23,6 +23,8 @@ export const scheduleMsFor = (longestPauseMs: number): number => Math.max(5_000,
 export type Timing = {
   /** Whether waits may be cut short, as in a search. A failure that rests on this is only a suspicion. */
   mayGuess: boolean;
+  /** Whether a step waits for its missing message all the same, as in a replay. */
+  readonly isPatient?: boolean;
   /**
    * The longest pause so far, from when all programs were idle until one of them sent a message on its own. It is 0 if
    * no idle program has sent a message yet.
@@ -62,4 +64,4 @@ export const guessedSettleMs = ({ mayGuess, longestSettleMs }: Timing): number =
  * Returns how long to allow for a timer that nobody has seen yet. In a replay, a step may need one that happened to
  * run out between two steps of the search. A slower timer has a `wait` in the schedule.
  */
-export const unseenTimerMs = ({ mayGuess }: Timing): number => (mayGuess ? 0 : 1_000);
+export const unseenTimerMs = ({ mayGuess, isPatient = false }: Timing): number => (mayGuess && !isPatient ? 0 : 1_000);
