@@ -1,6 +1,6 @@
 /** Rewording the screens changes no scenario and no lecture. Here all their words are written backwards. */
 // @module-tag slow
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -80,12 +80,8 @@ async function eventsOf(name: string): Promise<readonly number[]> {
   return played.lecture.steps.map(({ event }) => event);
 }
 
-const releasedFolder = path.join(import.meta.dirname, 'released-lectures');
-
-test.each(readdirSync(releasedFolder))('the lecture %s and its released form stop at the same events', async (file) => {
-  const name = path.basename(file, '.txt');
+test.each(['disk', 'duel', 'leader'])('the lecture %s stops at the same events', async (name) => {
   const events = await eventsOf(name);
   screens.areReworded = true;
   expect(await eventsOf(name)).toEqual(events);
-  expect(await eventsOf(path.join(releasedFolder, file))).toEqual(events);
 });

@@ -2,13 +2,9 @@ import { expect, test } from 'vitest';
 import { presetNames } from '../../src/preset/load.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import type { Preset } from '../../src/schema/preset.js';
-import { findLectureMoment } from '../../src/sim/lecture/lecture-text.js';
-import { factsOfReleasedWords } from '../../src/sim/lecture/released-words.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { Narration } from '../../src/timeline/narration.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
-import { findFact } from '../../src/views/trace/named-facts.js';
-import { simulatedRecords } from '../page/simulated-records.js';
 import { presetFile } from '../tui/demo/audience.js';
 import { presetWith } from '../tui/scene.js';
 
@@ -70,10 +66,4 @@ test('a moment after the outcome is told', async () => {
 test('proposer-0-fails-after tells all, also if slot 0 is decided before the crash', async () => {
   const preset = await presetWith('proposer-0-fails-after', []);
   expect(narrate({ ...preset, headlessPace: 'slow' }, { seed: 4 }).events).toHaveLength(3);
-});
-
-test('the words "gets the answer" of an old lecture do not match in a single decree', async () => {
-  const records = await simulatedRecords('adopt');
-  expect(findLectureMoment(records, 'gets-answer', 0, true)).not.toBeNull();
-  expect(findFact(records, factsOfReleasedWords('gets the answer'), 0)).toBeNull();
 });

@@ -115,12 +115,6 @@ describe('lost messages', () => {
       );
     }
     expect(textsOf(log, "r2's forwarded")[0]).toBe(`r2's forwarded request ("put a 1") to r0 is lost`);
-    expect(log.lines().map(({ releasedText }) => releasedText)).toEqual(
-      expect.arrayContaining([
-        'r0 does not get the request for "put a 1" from r2: lost',
-        'c3 does not get the redirect of "put a 1" from r2: lost',
-      ]),
-    );
   });
 
   test('a request is resent because its answer was lost', async () => {
@@ -177,7 +171,6 @@ test('the strip tells of catching up only when it brings a decision', async () =
   expect(textsOf(log, 'for decisions')).not.toEqual([]);
   const next = log.lines()[log.lines().findIndex(({ text }) => text.startsWith('catches up')) + 1];
   expect(next?.text).toMatch(/^executes "put a 1"/);
-  expect(next?.releasedText).toMatch(/^r2 learns and executes "put a 1"/);
 });
 
 test('the level warning has the faults', async () => {

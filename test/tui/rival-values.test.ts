@@ -24,7 +24,7 @@ async function openRun(preset: string, ...overrides: string[]) {
     wishes: () =>
       nodesOf(store.facts).flatMap(({ label, submittedValue: value }) => (value ? `${label} ${value}` : [])),
     log: () => Array.from(feedOf(records).eventLog.lines, ({ label, text }) => `${label} ${text}`).join('\n'),
-    eventOf: (words: string, wording: 'any' | 'released') => findMoment(records, words, { wording }),
+    eventOf: (words: string) => findMoment(records, words),
   };
 }
 
@@ -141,14 +141,11 @@ test('a value that a quorum has chosen closes its decree, even while no node kno
   expect(run.hint('p')).toContain('Propose for decree 2:');
 });
 
-test.each(['two words', 'grüße'])('the log quotes %s, and an old lecture still finds its line', async (value) => {
+test.each(['two words', 'grüße'])('the log quotes %s, and a search finds its line', async (value) => {
   const run = await openRun('run');
   await run.propose(value);
   expect(run.log()).toContain(`c3 submits "${value}" to p0 (decree 1)`);
-  const event = run.eventOf(`submits "${value}" to p0`, 'any');
-  expect(event).not.toBeNull();
-  expect(run.eventOf(`submits ${value} to p0`, 'released')).toBe(event);
-  expect(run.eventOf(`submits ${value} to p0 (decree 1)`, 'any')).toBe(event);
+  expect(run.eventOf(`submits "${value}" to p0`)).not.toBeNull();
 });
 
 test("at any width, a line's decree is not wrapped apart from its number", async () => {

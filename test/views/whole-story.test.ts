@@ -24,7 +24,7 @@ async function run(name: string, untilMs: number, overrides: readonly string[] =
     if (index % 200 === 0) log = log.fork();
   }
   return {
-    releasedEventOf: (words: string) => findMoment(records, words, { wording: 'released' }),
+    eventOf: (words: string) => findMoment(records, words),
     linesWith(filter: string) {
       const merged = new MergedLines();
       for (const line of log.lines.filter(lineMatcher({ filter, level: 'info', node: null }))) merged.add(line);
@@ -34,11 +34,10 @@ async function run(name: string, untilMs: number, overrides: readonly string[] =
 }
 
 test('a learner names the values that it prints', async () => {
-  const { linesWith, releasedEventOf } = await run('multicast', 600);
+  const { linesWith } = await run('multicast', 600);
   const [line] = linesWith('l1 prints lines');
   const values = line?.contents === undefined ? [] : entriesOf(line.contents);
   expect(line?.text).toBe(`prints lines 1 to 30: ${values.slice(0, 15).join(', ')} and 15 more`);
-  expect(releasedEventOf('l1 prints lines 1 to 30: 30 values')).toBe(line?.event);
 });
 
 test.each([1, 30, 3_000])('a list of values of length %i counts those that it leaves out', (length) => {
@@ -47,13 +46,11 @@ test.each([1, 30, 3_000])('a list of values of length %i counts those that it le
   expect(text).toMatch(new RegExp(`^"x.* and ${500 - values.length} more$`));
 });
 
-test('repeated answers to a pre-vote share a line, at which no old lecture stops', { tags: 'slow' }, async () => {
-  const { linesWith, releasedEventOf } = await run('chained', 4_000);
+test('repeated answers to a pre-vote share a line', { tags: 'slow' }, async () => {
+  const { linesWith } = await run('chained', 4_000);
   expect(linesWith('says no').map(textWithSubject)).toEqual([
     expect.stringMatching(/^r2 says no to r1's pre-vote: it still counts on r0, and \d more times until/),
   ]);
-  expect(releasedEventOf('says no')).toBeNull();
-  expect(releasedEventOf('r2 sends pre-vote-reply')).not.toBeNull();
 });
 
 test('a leader refuses a pre-vote because it leads', { tags: 'slow' }, async () => {
@@ -62,10 +59,9 @@ test('a leader refuses a pre-vote because it leads', { tags: 'slow' }, async () 
 });
 
 test('a leader without a quorum names who is silent, and then lets another campaign', { tags: 'slow' }, async () => {
-  const { linesWith, releasedEventOf } = await run('quorum-loss', 5_000);
+  const { linesWith, eventOf } = await run('quorum-loss', 5_000);
   const [line] = linesWith('steps down');
   expect(line?.text).toBe('steps down as leader: no answer from r1, r3 and r4, so no quorum');
-  expect(releasedEventOf('r0 steps down as leader')).toBe(line?.event);
-  expect(releasedEventOf('so no quorum')).toBeNull();
+  expect(eventOf('so no quorum')).toBe(line?.event);
   expect(linesWith("says yes to r2's pre-vote: it hears no leader")).not.toEqual([]);
 });

@@ -46,13 +46,9 @@ function studentProgramSentences(record: StepRecord, naming: Naming): readonly S
     values.length === 0 ? null : info(phrase`is given ${staged(summaryOf({ values, isBytes: true }), 'requested')}`);
   const printed = record.effects.flatMap((effect) => (effect.type === 'print' ? [info(`| ${effect.text}`)] : []));
   const sent = record.effects.map((effect) => (effect.type === 'send' ? sentMessageSentence(effect, naming) : null));
-  return [
-    receivedMessageSentence(record, naming),
-    given,
-    ...printed,
-    printedLinesSentence(record, naming),
-    ...sent,
-  ].filter((each) => each !== null);
+  return [receivedMessageSentence(record, naming), given, ...printed, printedLinesSentence(record), ...sent].filter(
+    (each) => each !== null,
+  );
 }
 
 const courseTracker = (learnedValues: LearnedValuesFold): NodeTracker => ({

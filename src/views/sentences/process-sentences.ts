@@ -109,12 +109,10 @@ export function shortFaultsSentence(settings: FaultSettings, label: (node: NodeI
 }
 
 /** Says each rule by itself. Verdicts contain these words. */
-export function faultsSentence(
-  settings: FaultSettings,
-  label: (node: NodeId) => string,
-  pace: PaceName = 'full',
-): string {
-  const texts = settings.rules.filter((rule) => !isCutRule(rule)).map((rule) => ruleText(rule, { label, pace }));
+export function faultsSentence(settings: FaultSettings, label: (node: NodeId) => string): string {
+  const texts = settings.rules
+    .filter((rule) => !isCutRule(rule))
+    .map((rule) => ruleText(rule, { label, pace: 'full' }));
   return networkSentence(texts, settings, label);
 }
 

@@ -38,8 +38,6 @@ export type FactPattern = {
   readonly node: string | null;
   readonly verb: FactVerb | null;
   readonly detail: string | null;
-  /** A further condition on the record that has the fact. */
-  readonly isMeant?: (record: TraceRecord) => boolean;
 };
 
 /** Parses "[NODE] VERB [DETAIL]", or a ballot alone. Returns null for other text. */
@@ -60,18 +58,14 @@ export function parseFactPattern(text: string): FactPattern | null {
   return null;
 }
 
-/** Returns the number of the first event after event `after` that matches one of the patterns, or null. */
-export function findFact(
-  records: readonly TraceRecord[],
-  patterns: readonly FactPattern[],
-  after: number,
-): number | null {
+/** Returns the number of the first event after event `after` that matches the pattern, or null. */
+export function findFact(records: readonly TraceRecord[], pattern: FactPattern, after: number): number | null {
   const [run] = records;
   if (run?.kind !== 'run') return null;
   const reader = new FactReader(run.preset.configuration);
   for (const [index, record] of records.entries()) {
     reader.fold(record);
-    if (index >= after && patterns.some((pattern) => reader.matches(pattern))) return index + 1;
+    if (index >= after && reader.matches(pattern)) return index + 1;
   }
   return null;
 }
@@ -92,7 +86,7 @@ export class FactReader {
 
   matches(pattern: FactPattern): boolean {
     const record = this.#record;
-    if (record === null || pattern.isMeant?.(record) === false) return false;
+    if (record === null) return false;
     const node: NodeId | null = record.kind === 'process' ? record.subject : record.node;
     if (pattern.node !== null && (node === null || pattern.node !== labelOf(this.layout, node))) return false;
     return [...factsOf(record, this.layout), ...this.#chosenFacts()].some(

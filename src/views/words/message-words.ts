@@ -26,8 +26,8 @@ export const ruleTypeName = (type: RuleMessageType): string =>
   type.startsWith('json:') ? type.slice('json:'.length) : messageName(type as PaxosMessageType);
 
 /**
- * Finds a message type by name. Accepts the name shown on the screen, the internal name, and the old name from the
- * project's first release.
+ * Finds a message type by name. Accepts the name shown on the screen, the internal name, and the name in recordings,
+ * such as "p2a", which saved presets and scenarios also have.
  */
 export function parseMessageType(word: string, protocol: Protocol): PaxosMessageType | null {
   const type = currentMessageType(word);

@@ -137,7 +137,7 @@ test.each([
   ['{"type":"request","id":0,"request":{"type":"get","key":"x"}}', 'request {type: get, key: x}'],
   ['{"type":"vote","for":"7","of":12345678901234567890}', '"vote" message (for "7", of 12345678901234567890)'],
 ])('a line about a lost or resent message writes %s like a state', (body, words) => {
-  const parts = new OwnNarrator([]).messagePhrase({ type: 'json', body })?.noun ?? [];
+  const parts = new OwnNarrator([]).messagePhrase({ type: 'json', body }) ?? [];
   expect(parts.map((part) => (typeof part === 'string' ? part : part.value)).join('')).toBe(words);
 });
 

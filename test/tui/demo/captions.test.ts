@@ -20,7 +20,7 @@ async function atFirstCaption(options?: Parameters<typeof watch>[1]) {
 
 test('the screen stops at the very event, for the reading time', async () => {
   const { store, records, wait, screen, isStopped } = await atFirstCaption();
-  const event = findFact(records, [{ node: 'a3', verb: 'accepts', detail: 'tea' }], 0);
+  const event = findFact(records, { node: 'a3', verb: 'accepts', detail: 'tea' }, 0);
   const secondsLeft = () => Number(/^ 1\/4 (\d+)s /.exec(screen().at(-3) ?? '')?.[1]);
   expect(secondsLeft()).toBeGreaterThan(11);
   await wait(10_000);

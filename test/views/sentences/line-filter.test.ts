@@ -111,15 +111,11 @@ describe('a second decree under loss', async () => {
     expect(lines.filter(({ event, text }) => event < begin && text.includes('decree 0'))).toEqual([]);
   });
 
-  test.each([
-    ['does not get', ({ receiver }: EventLogLine) => receiver !== undefined],
-    ['is lost', ({ receiver }: EventLogLine) => receiver !== undefined],
-    ['(decree 1)', ({ text }: EventLogLine) => /^(learns|sees that .* is chosen).*decree 1/.test(text)],
-  ])('a lecture that quotes "%s" stops at the line that had, or else has, these words', (words, isIt) => {
+  test('a lecture that quotes the log stops at the first line with these words', () => {
     const log = createEventLog(Number.POSITIVE_INFINITY);
     for (const record of records) log.fold(record);
-    const line = log.lines.find((each) => each.event > begin && isIt(each)) ?? expect.fail('no such line');
-    expect(findLectureMoment(records, words, begin, false)).toBe(line.event);
+    const line = log.lines.find((each) => each.event > begin && each.isLoss) ?? expect.fail('no such line');
+    expect(findLectureMoment(records, 'is lost', begin, false)).toBe(line.event);
   });
 });
 
@@ -169,13 +165,4 @@ test.each([
   expect(sentences.filter(({ level, isOwnWork }) => level === 'info' || isOwnWork).map(({ text }) => text)).toEqual(
     expected,
   );
-});
-
-test.each([
-  ['is decided', 'r0 decides "put x 1"'],
-  ['r0 learns that slot 1 is decided', 'r0 decides 4 commands'],
-  ['r1 sees that the promises report earlier votes', 'r1 must propose'],
-])('an old lecture finds "%s" where the log says: %s', (words, filter) => {
-  const { records } = LogScript.whole();
-  expect(findLectureMoment(records, words, 0, false)).toBe(shown(records, filter)[0]?.event);
 });

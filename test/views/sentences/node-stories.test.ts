@@ -146,10 +146,11 @@ function valuesIn(message: Message | null | undefined, layout: ClusterLayout): r
   return stored.flatMap((value) => operationsIn(value, layout));
 }
 
-function deedsInLine(line: EventLogLine): readonly Deed[] {
-  const { event, node, releasedText = '' } = line;
+function deedsInLine(line: EventLogLine, linesOfEvent: readonly EventLogLine[]): readonly Deed[] {
+  const { event, node } = line;
   // "catches up" tells of several slots at once. The line of each then leaves out that it was learned.
-  const text = line.text.startsWith('executes ') && releasedText !== '' ? `learns and ${line.text}` : line.text;
+  const isCaughtUp = linesOfEvent.some(({ text }) => text.startsWith('catches up'));
+  const text = line.text.startsWith('executes ') && isCaughtUp ? `learns and ${line.text}` : line.text;
   if (node === null || !lineMatcher({ filter: '', level: 'info', node })(line)) return [];
   return Object.entries(verbs).flatMap(([kind, verb]) => {
     const [found, ballot = ''] = verb.exec(text.replace(/ \(decree \d+\)$/, '')) ?? [];
@@ -193,17 +194,18 @@ function problemsOf(records: readonly TraceRecord[], kinds: Set<string>): readon
   const layout = run.preset.configuration;
   const log = createEventLog(Number.POSITIVE_INFINITY);
   for (const record of records) log.fold(record);
+  const linesOfEvents = new Map<number, EventLogLine[]>();
+  for (const line of log.lines) getOrAdd(linesOfEvents, line.event, () => []).push(line);
   const deeds = deedsInTrace(records, layout);
+  const told = [...linesOfEvents.values()].flatMap((lines) => lines.flatMap((line) => deedsInLine(line, lines)));
   const surplus = new Map<string, number>();
-  for (const text of log.lines.flatMap(deedsInLine).map(deedText)) surplus.set(text, (surplus.get(text) ?? 0) + 1);
+  for (const text of told.map(deedText)) surplus.set(text, (surplus.get(text) ?? 0) + 1);
   for (const text of deeds.map(deedText)) surplus.set(text, (surplus.get(text) ?? 0) - 1);
   const problems = [...surplus].flatMap(([text, count]) =>
     count === 0 ? [] : `${text} is ${count < 0 ? 'missing' : 'one too many'}`,
   );
 
-  const linesOfEvents = new Map<number, EventLogLine[]>();
   for (const line of log.lines) {
-    getOrAdd(linesOfEvents, line.event, () => []).push(line);
     if (line.isLate) problems.push(`"${line.text}" is late in a simulation`);
     if (line.values?.some(({ at, text }) => !line.text.startsWith(text, at)))
       problems.push(`"${line.text}" misplaces a value`);

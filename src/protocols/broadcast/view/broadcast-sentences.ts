@@ -54,7 +54,7 @@ export function broadcastSentences(record: StepRecord, naming: Naming, logTracke
     ...decisionSentences(decided, logContext, isNews),
     ...(decided.length === 0 ? [] : effects.map((effect) => acknowledgementSentence(effect, logContext))),
     ...proposalSentences(logContext),
-    printedLinesSentence(record, naming),
+    printedLinesSentence(record),
   ].filter((sentence) => sentence !== null);
 }
 

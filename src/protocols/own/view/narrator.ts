@@ -11,7 +11,6 @@ import { formatNodes } from '../../../views/words/words.js';
 import { readClientMessage } from '../core/protocol-client.js';
 import {
   type LogPhrase,
-  type MessageNoun,
   ownWork,
   debug,
   info,
@@ -57,12 +56,12 @@ export class OwnNarrator implements Narrator {
     return [...restart, ...this.#causeSentences(record, naming), ...sentences];
   }
 
-  messagePhrase(message: Message): MessageNoun | null {
+  messagePhrase(message: Message): LogPhrase | null {
     if (message.type !== 'json') return null;
     const wrapped = readClientMessage(message.body);
-    if (wrapped === null) return { noun: [messageNoun(message.body)] };
-    if (wrapped.type === 'answer') return { noun: phrase`answer (for ${this.#request(wrapped.id)})` };
-    return { noun: phrase`request ${named(valueText(wrapped.json), 'requested')}` };
+    if (wrapped === null) return [messageNoun(message.body)];
+    if (wrapped.type === 'answer') return phrase`answer (for ${this.#request(wrapped.id)})`;
+    return phrase`request ${named(valueText(wrapped.json), 'requested')}`;
   }
 
   /** Returns null for an effect that is no request and no answer, and for an answer that is sent again. */

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { pictureOf } from '../../../../src/protocols/pictures.js';
-import { findLectureMoment } from '../../../../src/sim/lecture/lecture-text.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { factsOf, feedOf, headline, steppedTo } from '../../../tui/scene.js';
 
@@ -34,18 +33,4 @@ test.each([
   ['was pre-empted', ['inject p1->a2 prepare 5.p1', 'deliver all prepare', ...prepared, 'deliver all rejected']],
 ])('the log does not say so of a proposer that %s', (_, commands) => {
   expect(play(...commands, promised).ends).toEqual([]);
-});
-
-test('an old lecture does not stop at that line', () => {
-  const { trace } = play(
-    ...prepared,
-    promised,
-    'propose c6 value=x to=p0',
-    'deliver c6->p0',
-    'deliver all prepare',
-    promised,
-  );
-  expect(findLectureMoment(trace, 'promise reports a vote', 0, false)).toBe(
-    findLectureMoment(trace, 'p0 proposes', 0, true),
-  );
 });

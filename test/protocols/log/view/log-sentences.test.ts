@@ -6,7 +6,6 @@ import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import type { SentenceLevel } from '../../../../src/views/sentences/sentence.js';
 import { b } from '../../../checker/trace-script.js';
 import { batch, c4, LogScript, r0, r1, r2, r3, slotOf } from '../../../views/log-script.js';
-import { findMoment } from '../../../../src/views/diagram/moments.js';
 
 /** Returns each sentence with its node's label, like the output of a headless run without the times. */
 function linesOf(records: readonly TraceRecord[], levels: readonly SentenceLevel[] = ['info', 'warning']): string[] {
@@ -170,12 +169,6 @@ test('at trace level decisions a new leader is logged at info, and applied slots
   const records = [...script.records, facts];
   expect(linesOf(records).at(-1)).toBe('r1 leads with ballot 2.r1, and has promises from r1 and r2');
   expect(linesOf(records, ['debug']).at(-1)).toBe('r1 executes slots 4-5');
-});
-
-test('a lecture may quote a wait as release 0.6.0 wrote it', () => {
-  const { records } = LogScript.whole();
-  const moment = 'c4 gets an answer to "put x 1" after 1.0 ms';
-  expect(findMoment(records, moment, { wording: 'released' })).not.toBeNull();
 });
 
 test('an operation of a user is logged at level info, and one of a load is not', () => {
