@@ -66,8 +66,8 @@ const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 /** Returns one table for each group. Keys that only answer a prompt are left out, since the prompt explains them. */
 function keyTables(groups: readonly string[]): string {
   const tables = groups.map((group) => {
-    const bindings = keyBindings.filter(({ heading, label }) => heading === group && label !== null);
-    const rows = [...new Set(bindings.map(({ label }) => label ?? ''))].map((meaning) => {
+    const bindings = keyBindings.filter(({ heading }) => heading === group);
+    const rows = [...new Set(bindings.map(({ label }) => label))].map((meaning) => {
       const keys = new Set(bindings.flatMap(({ keys, label }) => (label === meaning ? keys : [])));
       return [
         [...keys].map((key) => `\`${key}\``).join(' '),

@@ -68,11 +68,11 @@ describe('run3 at 80 x 24', () => {
     await terminal.untilNot(/fault \((?:press )?B\)/);
   });
 
-  test('U undoes the healing, and then the hold', async () => {
-    terminal.press('U');
+  test('u undoes the healing, and then the hold', async () => {
+    terminal.press('u');
     await terminal.until(/Undone: "hold promise \S+ -> p0" is in force again\./);
     await terminal.until(/1 (?:network )?fault \((?:press )?B\)/);
-    terminal.press('U');
+    terminal.press('u');
     await terminal.until(/Undone: "hold promise \S+ -> p0" has ended\./);
     await terminal.untilNot(/1 (?:network )?fault \((?:press )?B\)/);
   });

@@ -68,7 +68,7 @@ describe('the table of keys', () => {
   test('the bindings of each scope match the golden file', async () => {
     const lines = innermostScopes.flatMap((scope) =>
       bindingsInScopes(['everywhere', scope]).flatMap(({ keys, label }) =>
-        keys.map((key) => `${scope.padEnd(10)}${key.padEnd(11)}${label ?? 'a key of version 0.1.0'}`),
+        keys.map((key) => `${scope.padEnd(10)}${key.padEnd(11)}${label}`),
       ),
     );
     await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/keys.txt');
@@ -91,7 +91,7 @@ describe('the table of keys', () => {
     ['begin again', /^end this run and start it again|^start over/],
   ])('%s has the same key in a run, in its lists and in the playground', (_name, label) => {
     const keysIn = (...scopes: readonly KeyScope[]) =>
-      bindingsInScopes(scopes).flatMap((binding) => (label.test(binding.label ?? '') ? binding.keys.slice(0, 1) : []));
+      bindingsInScopes(scopes).flatMap((binding) => (label.test(binding.label) ? binding.keys.slice(0, 1) : []));
     const ofRun = keysIn('run', 'node', 'pages', 'held');
     expect(ofRun).toHaveLength(1);
     expect(keysIn('play', 'in-flight')).toEqual(ofRun);
@@ -114,7 +114,7 @@ describe('the help', () => {
       'guide',
       'evidence',
     ]);
-    const labelLines = listed.flatMap(({ label }) => label?.split('\n') ?? []);
+    const labelLines = listed.flatMap(({ label }) => label.split('\n'));
     expect(labelLines.filter((line) => !meanings.some((text) => endsWithLabel(text, line)))).toEqual([]);
   });
 
@@ -125,7 +125,7 @@ describe('the help', () => {
     ['run', ['evidence']],
     ['run', ['guide']],
   ] as const)('lists each key of the %s screen once, with %j first', { tags: 'slow' }, (screen, first) => {
-    const labels = keyBindings.flatMap(({ label }) => label ?? []);
+    const labels = keyBindings.map(({ label }) => label);
     const keys = helpLines('', screen, first).flatMap((line) =>
       labels.some((label) => endsWithLabel(line.text, label)) ? line.keys.replaceAll('"', '').split(/, | or /) : [],
     );

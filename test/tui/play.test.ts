@@ -367,7 +367,7 @@ describe('leaving and asking', () => {
   test('the help shows all keys of the playground', () => {
     expect(freely().press('?').store.state.overlay?.type).toBe('help');
     const texts = helpLines('', 'play').map(({ text }) => text);
-    for (const { label } of playKeys.flatMap(({ rows }) => rows)) if (label !== null) expect(texts).toContain(label);
+    for (const { label } of playKeys.flatMap(({ rows }) => rows)) expect(texts).toContain(label);
   });
 });
 

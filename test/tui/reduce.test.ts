@@ -372,7 +372,7 @@ describe('leaving', () => {
 });
 
 describe('a run that cannot be controlled', () => {
-  const controls = ['X', 'x', 'z', 'r', 'R', 'l', 'L', 'p', 'd', '+', '-', 'K', 'U'];
+  const controls = ['X', 'x', 'z', 'r', 'R', 'l', 'L', 'p', 'd', '+', '-', 'K', 'u'];
 
   test.each(controls)('%s on a recording says why it does nothing', (key) => {
     const { state, commands } = press(run, { ...facts, kind: 'recorded' }, key);

@@ -15,7 +15,7 @@ import { FaultyRun } from './faulty-run.js';
 const inForce = ({ facts }: FaultyRun): readonly string[] =>
   faultsInForce(facts).map((known) => faultCommandText(known, nodesOf(facts)));
 
-test('every typed fault takes effect, and each U undoes the latest one', () => {
+test('every typed fault takes effect, and each u undoes the latest one', () => {
   const run = new FaultyRun();
   const typed = [
     'loss 20%',
@@ -27,16 +27,16 @@ test('every typed fault takes effect, and each U undoes the latest one', () => {
   ];
   for (const text of typed) run.command(text);
   expect(inForce(run)).toEqual(typed.slice(0, 5));
-  expect(run.press('U').notice).toBe('Undone: p1 runs again.');
+  expect(run.press('u').notice).toBe('Undone: p1 runs again.');
   expect(run.requests.at(-1)).toEqual({ type: 'resume', node: p1 });
-  expect(run.press('U').notice).toBe('Undone: "lie a2" has ended.');
-  expect(run.press('U').notice).toBe('Undone: "crash a4 torn accept" has ended.');
+  expect(run.press('u').notice).toBe('Undone: "lie a2" has ended.');
+  expect(run.press('u').notice).toBe('Undone: "crash a4 torn accept" has ended.');
   expect(inForce(run)).toEqual(typed.slice(0, 3));
-  run.press('U', 'U');
+  run.press('u', 'u');
   expect(inForce(run)).toEqual(['loss 20%']);
-  expect(run.press('U').notice).toBe('Undone: "loss 20%" has ended.');
+  expect(run.press('u').notice).toBe('Undone: "loss 20%" has ended.');
   expect(inForce(run)).toEqual([]);
-  expect(run.press('U').notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
+  expect(run.press('u').notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
 test.each([
@@ -61,21 +61,21 @@ test('undoing any sequence of fault changes restores the initial faults', { tags
       const before = inForce(run);
       for (const known of faults) run.command(faultCommandText(known, names));
       run.press('B', ...lifts.flatMap((down) => [...Array<string>(down).fill('j'), 'x']), 'esc');
-      for (let undos = 0; undos < 12; undos++) run.press('U');
+      for (let undos = 0; undos < 12; undos++) run.press('u');
       expect([...inForce(run)].sort()).toEqual(before);
     }),
     { numRuns: 30 },
   );
 });
 
-test('U restarts a killed node, unless another user has already restarted it', () => {
+test('u restarts a killed node, unless another user has already restarted it', () => {
   const run = new FaultyRun();
   run.command('kill a2');
-  expect(run.press('U').notice).toBe('The kill is undone: a2 restarts with the data on its disk.');
+  expect(run.press('u').notice).toBe('The kill is undone: a2 restarts with the data on its disk.');
   expect(run.requests.at(-1)).toEqual({ type: 'restart', node: a2, wipe: false });
   run.command('kill a3');
   run.fromElsewhere({ type: 'restart', node: a3, wipe: false });
-  expect(run.press('U').notice).toBe('Nothing to undo: a3 is already running again.');
+  expect(run.press('u').notice).toBe('Nothing to undo: a3 is already running again.');
 });
 
 describe('a concurrent change by another user', () => {
@@ -89,11 +89,11 @@ describe('a concurrent change by another user', () => {
     });
     run.command('hold promise a3 -> p0');
     expect(inForce(run)).toEqual(['cut p0 -> a3', 'loss 40% all -> a2', 'hold promise a3 -> p0', 'partition p0 | p1']);
-    run.press('U', 'U');
+    run.press('u', 'u');
     expect(inForce(run)).toEqual(['loss 40% all -> a2', 'partition p0 | p1']);
   });
 
-  test('may remove our fault: U then undoes nothing, and the next U goes further back', () => {
+  test('may remove our fault: u then undoes nothing, and the next u goes further back', () => {
     const run = new FaultyRun();
     run.command('cut p0 -> a3').command('reorder 30%');
     run.fromElsewhere({
@@ -101,17 +101,17 @@ describe('a concurrent change by another user', () => {
       rules: run.rules.filter(({ reorderRatio }) => reorderRatio === 0),
       groups: [],
     });
-    expect(run.press('U').notice).toMatch(/^Cannot undo "30 % of messages.*"\. Something else has changed the faults/);
+    expect(run.press('u').notice).toMatch(/^Cannot undo "30 % of messages.*"\. Something else has changed the faults/);
     expect(inForce(run)).toEqual(['cut p0 -> a3']);
-    run.press('U');
+    run.press('u');
     expect(inForce(run)).toEqual([]);
   });
 
-  test('may replace our planned crash: U then keeps their crash', () => {
+  test('may replace our planned crash: u then keeps their crash', () => {
     const run = new FaultyRun();
     run.command('crash a3 torn accept');
     run.fromElsewhere({ type: 'plan-crash', node: a3, crash: { point: 'before-send', on: 'promise', nth: 2 } });
-    run.press('U');
+    run.press('u');
     expect(inForce(run)).toEqual(['crash a3 before-send promise 2']);
   });
 });
@@ -134,16 +134,16 @@ test('a refused request affects neither later requests nor undo', () => {
   run.refuses = null;
   run.command('reorder 30%');
   expect(inForce(run)).toEqual(['reorder 30%']);
-  run.press('U', 'U');
+  run.press('u', 'u');
   expect(run.notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
 test('a command that changed nothing adds no undo step', () => {
   const run = new FaultyRun();
   run.command('cut p0 -> a3').command('cut p0 -> a3').command('loss 0%');
-  run.press('U');
+  run.press('u');
   expect(inForce(run)).toEqual([]);
-  run.command('heal').press('U');
+  run.command('heal').press('u');
   expect(run.notice).toBe('There is nothing to undo. You can undo only changes made in this dashboard.');
 });
 
@@ -152,7 +152,7 @@ test('heal removes network faults, and keeps the faults of nodes', () => {
   run.command('cut p0 -> a3').command('partition p0 | p1').command('lie a2').command('heal');
   expect(inForce(run)).toEqual(['lie a2']);
   expect(run.notice).toBe('All network faults have ended.');
-  run.press('U');
+  run.press('u');
   expect(inForce(run)).toEqual(['cut p0 -> a3', 'partition p0 | p1', 'lie a2']);
 });
 

@@ -11,18 +11,9 @@ import {
   moveChosenItem,
 } from '../screens/fault-panel.js';
 import { healNetwork, mayUndoChange, removeFault, undoLastChange } from './fault-requests.js';
-import {
-  type KeyEffect,
-  type ListPage,
-  openInput,
-  openPage,
-  type State,
-  type Transition,
-  transitionTo,
-  withFooterNotice,
-} from '../state/state.js';
+import { type KeyEffect, type ListPage, openInput, type State, type Transition, transitionTo } from '../state/state.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
-import { type KeyRow, type KeySection, mayControl, type Permission, requiresOpenRun } from './key-row.js';
+import { type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
 import { isAtControls, usualRankMax } from './footer-keys.js';
 import { healAll, mayHealAll } from './heal-all.js';
 import { restartOrAsk, resumeNode } from './node-keys.js';
@@ -30,7 +21,6 @@ import { isDead } from '../state/faults-in-force.js';
 import { expectedNode } from '../state/pending-requests.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { promptInPresent } from './time-keys.js';
-import { runPage } from '../screens/pages/run-page.js';
 
 const mayRemoveFault: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);
@@ -118,12 +108,6 @@ export const faultKeys: readonly KeySection[] = [
         whyUnavailable: mayReleaseMessages,
       },
       {
-        keys: 'd',
-        label: null,
-        effect: releaseChosenMessage('duplicate', ' Next time, press 2 to duplicate a message.'),
-        whyUnavailable: mayReleaseMessages,
-      },
-      {
         keys: 'a',
         hint: 'release all',
         label: 'release all held messages',
@@ -150,13 +134,10 @@ export const faultKeys: readonly KeySection[] = [
       {
         keys: 'u',
         hint: 'undo',
-        currentHint: (state) => (state.undoableChanges.length === 0 ? '' : null),
         label: 'undo the last fault that you set; press again to undo the one before',
-        effect: undoOrShowRun,
-        whyUnavailable: (state, facts) =>
-          state.undoableChanges.length === 0 ? requiresOpenRun(state, facts) : mayUndoChange(state, facts),
+        effect: undoLastChange,
+        whyUnavailable: mayUndoChange,
       },
-      { keys: 'U', label: null, effect: undoLastChange, whyUnavailable: mayUndoChange },
     ],
   },
 ];
@@ -219,20 +200,10 @@ function reviveNode(state: State, facts: RunFacts, node: NodeView): Transition {
 }
 
 /**
- * Handles the `u` key, which undoes the last change. With nothing to undo, the key opens the run's details page, as `u`
- * did in version 0.1.0.
- */
-function undoOrShowRun(state: State, facts: RunFacts): Transition {
-  if (state.undoableChanges.length > 0) return undoLastChange(state, facts);
-  const text = "Nothing to undo. Showing the run's details instead (Esc closes them).";
-  return transitionTo(withFooterNotice(openPage(state, runPage), text, 'info'));
-}
-
-/**
  * Delivers, drops or duplicates the held message at the cursor. A delivery or a drop moves the cursor to the next
  * message.
  */
-function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''): KeyEffect {
+function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate'): KeyEffect {
   return (state, facts) => {
     const { overlay } = state;
     if (overlay?.type !== 'held') return transitionTo(state);
@@ -241,10 +212,9 @@ function releaseChosenMessage(how: 'deliver' | 'drop' | 'duplicate', hint = ''):
     const item = items[index];
     if (item === undefined) return transitionTo(state);
     const next = how === 'duplicate' ? item : (items[index + 1] ?? items[index - 1]);
-    const command = releaseHeldMessage(facts, item.copy, how);
     return transitionTo(
       { ...state, overlay: { ...overlay, key: next?.key ?? '', index } },
-      { ...command, doneText: `${command.doneText}${hint}` },
+      releaseHeldMessage(facts, item.copy, how),
     );
   };
 }

@@ -53,7 +53,6 @@ export const messageKeys: KeySection = {
       effect: release('duplicate'),
       whyUnavailable: mayControl,
     },
-    { keys: 'd', label: null, effect: release('duplicate'), whyUnavailable: mayControl },
     {
       keys: 'i',
       rank: 6,

@@ -156,8 +156,6 @@ const restartKeyHint: KeyRow['currentHint'] = ({ playView }, { playState }) =>
 
 export const continuePlay = plays(goOn);
 
-const redo = plays((state, { playView }) => performCommand(state, playView, { type: 'replay' }));
-
 /** Opens the input line with a suggested file name. */
 export const askForScenarioFile: KeyEffect = (state) => transitionTo(openInput(state, 'scenario-file', 'played.txt'));
 
@@ -254,10 +252,9 @@ export const playKeys: readonly KeySection[] = [
         keys: redoKey,
         hint: 'redo',
         label: 'redo the last move that you undid',
-        effect: redo,
+        effect: plays((state, { playView }) => performCommand(state, playView, { type: 'replay' })),
         whyUnavailable: mayRedoCommand,
       },
-      { keys: 'U', label: null, effect: withNewKeyNotice(redo, 'redo', redoKey), whyUnavailable: mayRedoCommand },
     ],
   },
   {
@@ -294,12 +291,6 @@ export const playKeys: readonly KeySection[] = [
     heading: 'Messages in flight',
     scopes: ['play'],
     rows: [
-      {
-        keys: 'd',
-        label: null,
-        effect: withNewKeyNotice(playMessageCommand('dropCommand'), 'drop a message', 'x'),
-        whyUnavailable: mayHandleMessage,
-      },
       {
         keys: 'D',
         hint: 'drop similar',
@@ -495,15 +486,6 @@ function plays(effect: (state: State, at: PlayContext, facts: RunFacts) => Trans
     return playView === null || playState === null
       ? transitionTo(state)
       : effect(state, { playView, playState }, facts);
-  };
-}
-
-/** Wraps the effect of a deprecated key. The key still works, but a notice tells the user the new key. */
-function withNewKeyNotice(effect: KeyEffect, action: string, newKey: string): KeyEffect {
-  return (before, facts) => {
-    const { state, commands } = effect(before, facts);
-    const text = `The key that you pressed still works, but the new key to ${action} is ${newKey}.`;
-    return transitionTo(withFooterNotice(state, text, 'info'), ...commands);
   };
 }
 
