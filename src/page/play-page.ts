@@ -67,7 +67,7 @@ export class PlayPage {
         ['k ArrowUp', 'previous message', () => this.#chooseMessage(this.#message - 1)],
         ['d', 'deliver the selected message', () => this.#play(this.#chosenMessage?.deliverCommand)],
         ['x Backspace', 'drop the selected message', () => this.#play(this.#chosenMessage?.dropCommand)],
-        ['2', 'duplicate the selected message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
+        ['*', 'duplicate the selected message', () => this.#play(this.#chosenMessage?.duplicateCommand)],
         [
           'a',
           'deliver all messages that have the same type and receiver as the selected message',

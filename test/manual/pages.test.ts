@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { usageByApp } from '../../src/protocols/log/view/app-usage.js';
 import { commandUsage, offeredCommands } from '../../src/tui/keys/command-line.js';
 import { keyBindings } from '../../src/tui/keys/keymap.js';
+import { messageKeys } from '../../src/tui/keys/message-keys.js';
 import { playKeys } from '../../src/tui/keys/play-keys.js';
 import { glossary } from '../../src/views/words/glossary.js';
 import { runHere } from '../cli/run-here.js';
@@ -60,7 +61,20 @@ function promptTable(): string {
   return table('command', 'effect', rows);
 }
 
-const ofDashboard = ['Nodes', 'Faults', 'Run', 'Diagram', 'Time', 'Log and messages', 'Move', 'Home', 'Program'];
+const ofDashboard = [
+  'Nodes',
+  'Faults',
+  'Faults panel',
+  'Held messages',
+  messageKeys.heading,
+  'Run',
+  'Diagram',
+  'Time',
+  'Log and messages',
+  'Move',
+  'Home',
+  'Program',
+];
 const ofPlayground = [...new Set(playKeys.map(({ heading }) => heading))];
 
 /** Returns one table for each group. Keys that only answer a prompt are left out, since the prompt explains them. */

@@ -301,7 +301,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.press('m');
     expect([await shown('caption'), await shown('play')]).toEqual(['3/3 Chosen.No caption follows.', 'Play m']);
     // A duplicated message leaves no fault in the trace, and tea is still chosen.
-    for (const key of 'Nf2') await browser.press(key);
+    for (const key of 'Nf*') await browser.press(key);
     await browser.until(`${textOf('caption')}.startsWith('Your change hides')`);
     for (const key of 'GN') await browser.press(key);
     expect(await shown('caption')).toContain(shared);

@@ -198,7 +198,7 @@ describe('the list of faults to add', () => {
     const said = how === 'recorded' ? 'This is a recording' : 'You can watch this run but not change it';
     for (const key of ['enter', 'x', 'u', 'H']) expect(run.refusalOf(key, facts)).toContain(said);
     run.press('h');
-    for (const key of ['enter', 'x', '2', 'a']) expect(run.refusalOf(key, facts)).toContain(said);
+    for (const key of ['enter', 'x', '*', 'a']) expect(run.refusalOf(key, facts)).toContain(said);
   });
 });
 
@@ -255,9 +255,9 @@ describe('held messages', () => {
     expect(run.notice).toBe('Released: prepare 1.p0 from p0 to a3.');
   });
 
-  test('x drops a message, 2 duplicates it, and a delivers all that are not dropped', () => {
+  test('x drops a message, * duplicates it, and a delivers all that are not dropped', () => {
     const { run, keys } = heldRun();
-    run.press('h', '2', 'x');
+    run.press('h', '*', 'x');
     expect(run.requests.slice(1)).toEqual([
       { type: 'held', node: a2, message: keys[0], how: 'duplicate' },
       { type: 'held', node: a2, message: keys[0], how: 'drop' },

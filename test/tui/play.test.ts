@@ -124,7 +124,7 @@ describe('keys', () => {
   });
 
   test('keys duplicate, drop and deliver one message, or all messages of its type', () => {
-    const hand = freely('propose Amy value=Alien').press('2x\rD').press('a');
+    const hand = freely('propose Amy value=Alien').press('*x\rD').press('a');
     expect(hand.commands.slice(2)).toEqual([
       'duplicate Amy->Amy prepare 1.Amy',
       'drop Amy->Amy prepare 1.Amy',

@@ -101,7 +101,7 @@ export const faultKeys: readonly KeySection[] = [
         whyUnavailable: mayReleaseMessages,
       },
       {
-        keys: '2',
+        keys: '*',
         hint: 'duplicate',
         label: 'duplicate the selected message',
         effect: releaseChosenMessage('duplicate'),

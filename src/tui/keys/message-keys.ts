@@ -46,7 +46,7 @@ export const messageKeys: KeySection = {
       whyUnavailable: mayControl,
     },
     {
-      keys: '2',
+      keys: '*',
       rank: 6,
       hint: 'duplicate',
       label: 'duplicate it',

@@ -300,7 +300,7 @@ export const playKeys: readonly KeySection[] = [
         whyUnavailable: mayHandleMessage,
       },
       {
-        keys: '2',
+        keys: '*',
         rank: 10,
         hint: 'duplicate',
         currentHint: hintOnMessage,

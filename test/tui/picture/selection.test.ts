@@ -53,7 +53,7 @@ test.each([
   ['backspace', 'drop', 'p0 to a3: prepare 1.p0'],
   ['delete', 'drop', 'p0 to a3: prepare 1.p0'],
   ['x', 'drop', 'p0 to a3: prepare 1.p0'],
-  ['2', 'duplicate', 'p0 to a2: prepare 1.p0'],
+  ['*', 'duplicate', 'p0 to a2: prepare 1.p0'],
 ])('%s asks to %s the selected message, and then selects %s', (key, how, next) => {
   const { state, commands } = press(start, facts, 'down', 'down', key);
   const message = waitingMessages(facts)[1]?.key;
