@@ -92,7 +92,10 @@ export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node:
   if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
   if (fate === 'held')
     return debug(`does not get a message from ${from} yet: the message is held back until you release it`);
-  return debug(`receives a message from ${from} twice`);
+  // Neither copy need have arrived yet.
+  const opening = `a message from ${from} to `;
+  const receiver = { at: opening.length, label: label(record.node), sending: `${message.incarnation}.${message.step}` };
+  return { ...standingAlone(debug(`${opening}${receiver.label} is duplicated`)), receiver };
 }
 
 /** Like `faultsSentence`, but says once what happens both from and to a node. */
