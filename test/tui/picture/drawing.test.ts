@@ -304,7 +304,9 @@ test.each([
 });
 
 test.each([
-  ['0 c5 learns, 1200 c6 learns', ['1200 each of c5 and c6 learns']],
+  ['0 c5 learns, 1000 c6 learns', ['1000 each of c5 and c6 learns']],
+  ['0 c5 learns, 600 c6 learns, 1001 c7 learns', ['600 each of c5 and c6 learns', '1001 c7 learns']],
+  ['4000 c5 learns, 0 c6 learns', ['4000 c5 learns', '0 c6 learns']],
   ['0 p0 waits, 900 p0 waits', ['900 p0 waits, twice']],
   ['0 a1 votes, 10 a1 syncs, 20 a2 votes', ['10 a1 syncs', '20 each of a1 and a2 votes']],
   ['0 a1 votes, 10 a1 syncs, 61 a2 votes', ['0 a1 votes', '10 a1 syncs', '61 a2 votes']],
