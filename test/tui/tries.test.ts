@@ -99,8 +99,9 @@ test.each([
   ['replicas', 'obey 5', 'enter'],
 ])('in %s after "%s", Down from the node that the row names reaches the accept', async (name, moves, key) => {
   const user = await played(name, moves);
-  const [, receiver, sender = ''] = /accept for (\w+) \(Down from (\w+)/.exec(user.row()) ?? expect.fail(user.row());
-  expect(user.row().toLowerCase()).toContain(`${key}).`);
+  const [, receiver, sender = ''] =
+    /accept (?:for|to) (\w+)\W+Down from (\w+) (?:until selected|to it)/.exec(user.row()) ?? expect.fail(user.row());
+  expect(user.row().toLowerCase()).toMatch(new RegExp(`${key}\\)?\\.$`));
   user.store.dispatch({ type: 'tick', nowMs: 10_000 });
   expect(user.footer()[0]).toContain(`${user.row()}  `);
   const receiverNow = () => nodeOf(user.store.facts, selectedMessage(user.store.state, user.store.facts)?.to ?? null);
@@ -125,7 +126,11 @@ describe('the row follows its user', () => {
     ['run3', 'kill a3 (X)', 'Try 1/6 With a3 dead, propose (p): two votes suffice.'],
     ['run3', 'kill a3 (X); p 7; wait', 'Try 2/6 Select a1, kill it (X), and propose (p): nothing is decided.'],
     ['run3', 'kill a3 (X); p 7; wait; obey', 'Try 3/6 Select a1, restart it (r)'],
-    ['run3', 'obey 2; restart a1 (r); wait; obey', "Try 5/6 Select p0's accept for a1 (Down from p0), drop it"],
+    [
+      'run3',
+      'obey 2; restart a1 (r); wait; obey',
+      'Try 5/6 Drop the accept to a1: Down from p0 until selected, Backspace.',
+    ],
     ['multicast', 'obey 2; kill l1 (X)', 'Try 3/4 With l1 dead, propose (p): only l2 learns.'],
     ['multicast', 'obey 2; kill l1 (X); p tea; wait', 'Try 4/4 Select l1, restart it (r)'],
     ['run2', 'obey 2; deliver the accept for a3', 'Try 4/7 Drop the accepts for a4 and a5 (Backspace, twice).'],
@@ -167,7 +172,7 @@ describe('the row follows its user', () => {
     ['replicas', 'obey; kill r2 (X)', 'Try 2/8 First restart r2 (r)'],
     ['run3', 'kill a2 (X); kill a3 (X)', 'Try 1/6 First restart a3 (r)'],
     ['run3', 'obey; key H', 'Try 2/6 First kill a1 (X)'],
-    ['run3', 'obey 2; key H; wait; obey', "Try 5/6 Select p0's accept for a1"],
+    ['run3', 'obey 2; key H; wait; obey', 'Try 5/6 Drop the accept to a1'],
     ['run3', 'key Z', 'Try 1/6 First go on (Z).'],
     ['run3', 'resume a2 (z)', 'Try 1/6 First resume a2 (z)'],
     ['run3', 'obey 3; key Z', 'Try 4/6 Propose (p), and step (Right) until'],

@@ -127,14 +127,8 @@ const phrases: readonly (readonly [RegExp, Deed])[] = [
   [/propose (tea|milk) \(p\)/gi, (user, value = '') => user.type('p', value)],
   [/propose ["']((?:put|get) .*?)["'](?= \(p\)|: |\.$)/gi, (user, operation = '') => user.type('p', operation)],
   [/when it is answered/gi, (user) => user.wait()],
-  [
-    /select \w+'s accept for (\w+) \(Down from \w+\), (?:and )?deliver it|deliver the accept for (\w+)/gi,
-    eachAccept('enter'),
-  ],
-  [
-    /select \w+'s accept for (\w+) \(Down from \w+\), (?:and )?drop it|drop the accepts? for (\w+(?: and \w+)?)/gi,
-    eachAccept('backspace'),
-  ],
+  [/deliver the accept (?:for|to) (\w+)/gi, eachAccept('enter')],
+  [/drop the accepts? (?:for|to) (\w+(?: and \w+)?)/gi, eachAccept('backspace')],
   [/step \(Right\)(?! until| to)/gi, (user) => user.press('right')],
   [
     /step \(Right\) (?:until|to)/gi,

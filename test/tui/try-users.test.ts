@@ -62,7 +62,7 @@ const propose: Move = async (user, random) =>
 const withOtherNode: Move = async (user, random) => {
   const deed = deedsOf(user.row()).find(({ words }) => /\b[alpr]\d+\b/.test(words));
   const [named = ''] = /\b[alpr]\d+\b(?!')/.exec(deed?.words ?? '') ?? [];
-  const isAccept = deed?.words.includes('accept for') === true;
+  const isAccept = deed?.words.includes('the accept ') === true;
   const waiting = [...(user.cluster.activity?.flights() ?? [])].filter(
     ({ copies, message }) =>
       copies > 0 &&

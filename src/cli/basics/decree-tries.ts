@@ -10,11 +10,10 @@ import {
   killOf,
   loneVoteLine,
   restartLine,
-  selectionOfAccept,
+  acceptLine,
   hasTyped,
   hasVotes,
   lackingNodes,
-  lineOf,
   nodesOf,
   pausedLine,
   pausedStep,
@@ -193,7 +192,7 @@ export const stepToOneVote = (now: ClusterView): FirstStep =>
 
 export function oneVoteLine(now: ClusterView): string {
   const [surplus] = surplusOf(now);
-  if (surplus !== undefined) return lineOf([selectionOfAccept(surplus, now), 'drop it (Backspace)']);
+  if (surplus !== undefined) return acceptLine('drop', 'Backspace', surplus, now);
   return hasVotes(now) ? loneVoteLine(now) : `Step (Right): only ${listed(acceptsOf(now).receivers)} votes.`;
 }
 

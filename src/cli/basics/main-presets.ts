@@ -124,7 +124,7 @@ export const mainPresets: readonly (TriedPreset & { readonly summary: string })[
     thingsToTry: [
       'Once decided, open a decree (d): rival ballots, one value.',
       'Pause (Z), propose tea (p), step (Right) until phase 2 begins.',
-      "Select p0's accept for a5 (Down from p0), deliver it (Enter).",
+      'Deliver the accept to a5: Down from p0 until selected, Enter.',
     ],
     tryPlan: {
       fits: isUndisturbed,

@@ -93,7 +93,7 @@ const wayToAccept = (now: ClusterView): string => `Down from ${acceptsOf(now).se
 const acceptStep =
   (verb: string, key: string) =>
   (receiver: NodeView | undefined, now: ClusterView): FirstStep =>
-    receiver === undefined ? null : `${verb} the accept for ${receiver.label} (${wayToAccept(now)}, then ${key})`;
+    receiver === undefined ? null : `${verb} the accept for ${receiver.label} (${wayToAccept(now)} to it, ${key})`;
 
 export const dropOf = acceptStep('drop', 'Backspace');
 const deliveryOf = acceptStep('deliver', 'Enter');
@@ -176,15 +176,16 @@ export function stepToDeliver(now: ClusterView): FirstStep {
 
 export const stepToDrop = (now: ClusterView): FirstStep => dropOf(acceptsOf(now).receivers[0], now);
 
-export const selectionOfAccept = (receiver: NodeView | undefined, now: ClusterView): string =>
-  `select ${acceptsOf(now).sender?.label}'s accept for ${receiver?.label} (${wayToAccept(now)})`;
+/** One press of Down may select another of the sender's messages. */
+export const acceptLine = (verb: string, key: string, receiver: NodeView | undefined, now: ClusterView): string =>
+  lineOf([`${verb} the accept to ${receiver?.label}: ${wayToAccept(now)} until selected, ${key}`]);
 
 export const loneVoteLine = (now: ClusterView): string => `Only ${listed(acceptsOf(now).voters)} has voted for it.`;
 
 export function deliveryLine(now: ClusterView): string {
   const { voters, receivers } = acceptsOf(now);
   if (voters.length > 0) return `The accept for ${listed(voters)} is delivered.`;
-  return lineOf([selectionOfAccept(receivers.at(-1), now), 'deliver it (Enter)']);
+  return acceptLine('deliver', 'Enter', receivers.at(-1), now);
 }
 
 /** After a delivery, the next accept is selected already. */
