@@ -5,6 +5,9 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { workingOperation } from '../../src/protocols/log/view/working-operation.js';
 import type { Session } from '../../src/schema/session.js';
 import { paintHelp } from '../../src/tui/help.js';
+import { logWordHelp } from '../../src/tui/help-words.js';
+import { offeredCommands } from '../../src/tui/keys/command-line.js';
+import { glossary } from '../../src/views/words/glossary.js';
 import { unicodeGlyphs } from '../../src/tui/terminal/look.js';
 import { availableBindings } from '../../src/tui/keys/keymap.js';
 import { footerRows, press, screenOf, stateAt, factsOf, feedOf } from './scene.js';
@@ -50,6 +53,26 @@ test('the offered line is shown whole at 80x24, and is accepted', async () => {
     const refused = press(state, facts, key, ...typed, 'enter').state;
     expect(footerRows(refused, facts).join(' ').replace(/ +/g, ' ')).toContain(`Try: ${offer}`);
     expect(press(refused, facts, 'ctrl-u', ...offer, 'enter').state.overlay).toBeNull();
+  }
+});
+
+test('each example of "members" that the prompt or the help offers is done in the preset replicas', async () => {
+  const { store } = await openReplicas();
+  const refusals = [':members', 'p'].map((keys) =>
+    footerRows(press({ ...store.state, columns: 400 }, store.facts, ...keys, 'enter').state, store.facts).join(' '),
+  );
+  const texts = [
+    ...refusals,
+    ...[...logWordHelp, ...glossary].map(({ text }) => text),
+    ...offeredCommands.map(({ note }) => note),
+  ];
+  const examples = new Set(texts.join(' ').match(/(?<=")members \w+ [^"]+/g));
+  expect(examples.size).toBeGreaterThan(3);
+  for (const example of examples) {
+    const run = await openReplicas();
+    await run.type(':', ...example, 'enter');
+    await run.pass(3_000);
+    expect(run.store.facts.cluster.logView?.configurations.length, example).toBe(2);
   }
 });
 

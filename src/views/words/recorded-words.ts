@@ -29,7 +29,7 @@ function sentenceOf<Value extends { readonly kind: string }>(sentences: Sentence
 
 const membershipSentences: Sentences<MembershipProblem> = {
   usage: () =>
-    'expected node numbers, as in "members remove 2" or "members add 3 remove 1", ' +
+    'expected node numbers, as in "members remove 2" or "members remove 1 remove 2", ' +
     'or quorum sizes, as in "members quorums 3+2" (3 for phase 1, 2 for phase 2)',
   'no-node-to-add': ({ found, limit }) => `cannot add "${found}": expected a node number below ${limit}, such as 3`,
   'no-node-to-remove': ({ found, limit }) =>
