@@ -162,8 +162,8 @@ export async function openQuestion(
     : `Then press the ] key ${isLast ? 'for the next question' : 'to break a different rule instead'}.`;
   const where =
     openingStepCount <= setUpStepCount
-      ? 'An example run begins below.'
-      : 'The example run below is paused just before the important step.';
+      ? 'An example run is ready to begin.'
+      : 'The example run is paused just before the important step.';
   const opening = isBroken
     ? `${brokenVersionOf(rule.bug).sentence} Press Right until the run goes wrong. ${next}`
     : `${answer} ${where} Press Right to step forward. ${next}`;

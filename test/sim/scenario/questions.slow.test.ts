@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { openQuestion } from '../../../src/cli/scenarios/open-playground.js';
 import { isPlayable } from '../../../src/cli/scenarios/play-source.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
 import { labelOf } from '../../../src/paxos/configuration.js';
@@ -13,6 +14,7 @@ import { brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
 import { parseQuestions, playQuestion, type QuestionRule, type QuestionRun } from '../../../src/sim/play/questions.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { judgeEndedTrace } from '../../../src/sim/scenario/verdict.js';
+import { installation } from '../../tui/guided-run.js';
 
 const root = join(import.meta.dirname, '../../..');
 const questions = parseQuestions(readFileSync(join(root, 'lectures/ask/questions.txt'), 'utf8'));
@@ -83,6 +85,24 @@ test.each(rules)('$question Without $bug', ({ rule }) => {
     expect(openingStepCount).toBeGreaterThanOrEqual(Math.max(1, setUpStepCount));
     expect(openingStepCount).toBeLessThan(script.steps.length);
   }
+});
+
+test.each([
+  ['Is it a majority of all servers', /^crash a\d/],
+  ['Two of three acceptors die', /^crash a\d/],
+  ['A proposer crashes halfway', /^crash p\d/],
+  ['How do I add or replace a server', /members add 3 remove/],
+])('the example of "%s" shows what the question asks about', (beginning, command) => {
+  const [rule] = questions.find(({ question }) => question.startsWith(beginning))?.rules ?? [];
+  const { steps } = playRule(rule ?? expect.fail('no such question')).withRule.script;
+  expect(steps.map((step) => step.command)).toContainEqual(expect.stringMatching(command));
+});
+
+test.each([2, 70])('the text of question %i does not say where its example is drawn', async (number) => {
+  const opened = await openQuestion({ type: 'question', number, withoutRule: 0 }, installation);
+  const texts = opened.ok && 'guide' in opened ? opened.guide?.steps.map(({ text }) => text) : [];
+  expect(texts).toEqual([expect.stringContaining('example run')]);
+  expect(texts?.join()).not.toMatch(/below|above/);
 });
 
 test('a stall is told without the guess that there may be a bug', () => {
