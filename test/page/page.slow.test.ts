@@ -174,6 +174,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await browser.press('X');
     expect(await shown('when')).toContain('Dan');
     await browser.until(drawn('down'));
+    await browser.press('*');
+    expect(await shown('when')).toContain('duplicated');
     expect(browser.problems).toEqual([]);
   });
 
