@@ -51,8 +51,11 @@ export function doubtText(doubt: Doubt): string {
   }
 }
 
+/** Fewer messages than this are in flight in any run. */
+const backlogMin = 100;
+
 const backlogText = ({ deliveredCount, inFlightCount }: Doubt & { readonly kind: 'no success' }): string =>
-  inFlightCount === 0
+  inFlightCount < backlogMin
     ? ''
     : `. The search delivered ${formatThousands(deliveredCount)} messages, one at a time, and ` +
       `${formatThousands(inFlightCount)} more were waiting: a timer that runs out faster than that stops all progress, ` +

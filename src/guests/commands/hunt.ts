@@ -20,6 +20,7 @@ import type { HuntFault } from '../../schema/hosted-settings.js';
 import { writeErrorReason } from '../../system/line-file.js';
 import { shellQuoted, formatQuantity } from '../../views/words/words.js';
 import type { EndingSignal } from '../../system/signal-codes.js';
+import { StartError } from '../../system/system-reason.js';
 import { exitCodes } from '../../cli/basics/exit-codes.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import { type Interruption, reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
@@ -76,7 +77,10 @@ export async function runHuntCommand(
   const hunt = new Hunt({ plan, guardPath, programVersion, faults: own.faults });
   try {
     if (schedule === null) {
-      await search(hunt, own, interruption);
+      await search(hunt, own, interruption).catch((error: unknown) => {
+        // The program may be rebuilt while its failure is being shortened.
+        if (!(error instanceof StartError) || hunt.outcome().kind !== 'failed') throw error;
+      });
       return report(hunt.outcome(), { own, options, seed: plan.seed, signal: interruption.receivedSignal() });
     }
     const end = await Promise.race([repeat(hunt, own, options, schedule, plan), interruption.firstSignal]);
@@ -122,8 +126,7 @@ async function search(
     const untilMs = performance.now() + seconds * 1_000;
     return () => receivedSignal() !== null || performance.now() > untilMs;
   };
-  const isWatchOver = limitOf(own.timeLimit);
-  const watching = hunt.checkForLeftovers(isWatchOver).then(() => hunt.watchHabits(isWatchOver));
+  const watching = hunt.checkForLeftovers(limitOf(own.timeLimit)).then(() => hunt.watchHabits(limitOf(own.timeLimit)));
   const habits = await Promise.race([watching, firstSignal.then(() => null)]);
   if (habits === null) return;
   printHabits(habits);
@@ -145,8 +148,7 @@ async function search(
       },
     });
   };
-  await Promise.race([run(), firstSignal]);
-  progress.clear();
+  await Promise.race([run(), firstSignal]).finally(() => progress.clear());
 }
 
 const shorteningLimitS = ({ timeLimit }: HuntCommandOptions): number => Math.max(shorteningLimitMinS, timeLimit);
@@ -248,9 +250,9 @@ function reportFailure(outcome: FailedOutcome, { own, options, seed, signal }: S
     printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
   const code = keepRecording(schedule, options, exitCodes.propertyViolated);
   if (!isShrunk) {
-    const advice = signal === null ? ` (it has ${shorteningLimitS(own)} s; raise --time-limit for more time)` : '';
+    const end = signal === null ? `did not settle on one within ${shorteningLimitS(own)} s` : 'stopped early';
     printNotice(
-      `the failing run may still contain needless steps: the search for a shorter run stopped early${advice}\n` +
+      `the failing run may still contain needless steps: the search for a shorter run ${end}\n` +
         triedWithSeed(scheduleCount, seed),
     );
   }

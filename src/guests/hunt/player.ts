@@ -27,6 +27,8 @@ type StepOptions = {
   readonly isOver?: () => boolean;
 };
 
+const closedText = 'the nodes were not started, because the search for bugs has ended';
+
 export class Player {
   readonly timing: Timing = unknownTiming();
   /** Whether another `init` makes used processes behave like new ones. */
@@ -93,18 +95,18 @@ export class Player {
     this.#findings.clear(suspect);
     this.timing.longestSettleMs = Math.max(this.timing.longestSettleMs, replay.timing.longestSettleMs);
     // The file will lack a step that was skipped, and also the time that passed while we waited for it.
-    if (hasFailed(again)) return again.isReplayed || this.isClosed ? again : await this.confirm(again);
+    if (hasFailed(again)) return again.isReplayed ? again : await this.confirm(again);
     if (!suspect.isFresh && !suspect.isGuess && !suspect.isLate) this.isReusable = false;
     return again;
   }
 
   async #playNow(play: Play, isAlone: boolean): Promise<PlayedSchedule> {
     const { isFresh, timing = this.timing, perform, isReplay = false } = play;
+    if (this.isClosed) return { ...startFailure(closedText, false), played: [], isFresh, isAlone, isReplayed: true };
     const reused = this.isReusable && !isFresh ? this.#idle.pop() : undefined;
     const folder = join(this.#program.folder, String(this.#clusterCount++));
     const cluster = reused ?? new HuntedCluster(this.#program, folder);
     this.#clusters.add(cluster);
-    if (this.isClosed) await cluster.close();
     const problem = await cluster.start(timing);
     if (problem !== null && reused !== undefined) {
       // A program need not answer a second `init`. It may still be waiting for a message of the last schedule.

@@ -9,11 +9,13 @@ import { gradeSubmissions } from '../../../src/guests/commands/grade/grade.js';
 import { createNodeSubmissionKind } from '../../../src/guests/commands/grade/node-kind.js';
 import { runHuntCommand } from '../../../src/guests/commands/hunt.js';
 import type { SchedulePlan } from '../../../src/guests/hunt/random-schedule.js';
+import { StartError } from '../../../src/system/system-reason.js';
 
-type End = 'passes' | 'violates' | 'exits' | 'is late' | 'gives up' | 'floods' | 'signal' | 'time limit' | 'refuses';
+type End =
+  'passes' | 'violates' | 'exits' | 'is late' | 'gives up' | 'floods' | 'signal' | 'time limit' | 'refuses' | 'is gone';
 
 const world = vi.hoisted(() => ({
-  /** Runs count from 1. The first two ask for leftovers, and the next three show the habits. */
+  /** The runs of a search count from 1. The first two ask for leftovers, and the next three show the habits. */
   endOf: (_run: number): End => 'passes',
   answerTo: (value: unknown): unknown => value,
   runCount: 0,
@@ -75,6 +77,7 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
       if (this.end !== null) return { command, answer: [] };
       world.nowMs += world.runMs;
       this.end = world.endOf(++world.runCount);
+      if (this.end === 'is gone') throw new StartError('ann cannot be started', Promise.resolve('it is gone'));
       if (this.end === 'signal') world.interrupt();
       if (this.end === 'time limit') {
         world.nowMs += 600_000;
@@ -139,6 +142,8 @@ function grade(only = ['hunt']): Promise<number> {
   const csv = path.join(world.folder, 'grades.csv');
   const bin = path.join(world.folder, 'ann');
   writeFileSync(bin, '', { mode: 0o755 });
+  // Before any test, `grade` has two runs of its own for the leftovers.
+  world.runCount = -2;
   return gradeSubmissions([bin], kind, { only, timeLimit: 600, csv });
 }
 
@@ -160,6 +165,14 @@ const cases: [string, (run: number) => End, string, number, RegExp][] = [
   ['a violation in their second run', from(4, 'violates'), 'WRONG', 1, /n0 violates/],
   ['a violation on processes that init does not reset', from(5, 'violates'), 'ok', 0, /no property was violated/],
   ['a violation, then late nodes', from(3, 'violates', 'is late', 'is late', 'is late'), 'WRONG', 1, /n0 violates/],
+  [
+    'a violation, then a missing program',
+    from(3, 'violates', 'passes', 'passes', 'is gone'),
+    'WRONG',
+    1,
+    /n0 violates/,
+  ],
+  ['an exit while asking for leftovers', from(1, 'exits'), 'FAILED', 1, /n0 exits/],
   ['an exit, then a violation', from(3, 'exits', 'violates'), 'WRONG', 1, /n0 violates/],
   ['an exit that never repeats', from(3, 'exits'), 'FAILED', 1, /n0 exits/],
   ['a node that is late once', from(20, 'is late'), 'ok', 0, /no property was violated/],
@@ -184,15 +197,15 @@ test.each(cases)('grade after %s', async (_, endOf, label, __, text) => {
 test('two clusters that answer the same value are not tested further', async () => {
   Object.assign(world, { endOf: from(1), answerTo: () => 7 });
   expect([await hunt(), world.runCount]).toEqual([3, 2]);
-  expect([await grade(['calm', 'hunt']), world.runCount, mark()]).toEqual([4, 4, 'unknown']);
+  expect([await grade(['calm', 'hunt']), world.runCount, mark()]).toEqual([4, 0, 'unknown']);
   expect(output).toMatch(/both answered 7: .* left over .* fixed answer\. .* relative path/);
 });
 
 test.each([
   [100, 'ok', 600],
   [2_000, 'ok', 100],
-  [15_000, 'ok', 35],
-  [25_000, 'unknown', 19],
+  [15_000, 'ok', 33],
+  [25_000, 'unknown', 17],
 ])('if a schedule takes %i ms, grade says %s after about %i', async (runMs, label, count) => {
   Object.assign(world, { endOf: from(1), runMs });
   await grade();
@@ -230,8 +243,8 @@ test('a schedule that was shortened to the end does not say otherwise', async ()
 });
 
 test('the first schedules stop at the time limit, and the search gets its own', async () => {
-  Object.assign(world, { endOf: from(1), runMs: 2_000 });
+  Object.assign(world, { endOf: from(1), runMs: 3_000 });
   await hunt(5);
-  // Two for the leftovers, one for the habits, and three for the search.
+  // Two for the leftovers, two for the habits, and two for the search.
   expect(world.runCount).toBe(6);
 });

@@ -101,6 +101,8 @@ async function outcomeAfter(
 }
 
 async function search(hunt: Hunt, { shouldStop }: TestLimits): Promise<void> {
+  // The first check gave no mark for what else it saw, such as an exit.
+  await hunt.checkForLeftovers(shouldStop);
   if ((await hunt.watchHabits(shouldStop)) === null) return;
   const untilMs = performance.now() + searchMs;
   let hasEnough = false;
@@ -133,7 +135,11 @@ function attemptFor(outcome: HuntOutcome, test: HuntTest, limits: TestLimits): A
 function unknownAttempt(doubt: Doubt, scheduleCount: number): Attempt {
   const tried = scheduleCount === 0 ? '' : `; ${triedText(scheduleCount)}`;
   // A slow machine could explain any other doubt.
-  return attemptOf('unknown', doubt.kind === 'flood' ? null : 'late', `${doubtText(doubt)}${tried}`);
+  return attemptOf(
+    'unknown',
+    doubt.kind === 'flood' || doubt.kind === 'leftovers' ? null : 'late',
+    `${doubtText(doubt)}${tried}`,
+  );
 }
 
 /** Saves the schedule and its recording. */
