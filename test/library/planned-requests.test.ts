@@ -1,6 +1,7 @@
 /** Planned requests in `simulate`, for a preset and for a user's protocol. */
 import { expect, test } from 'vitest';
 import { simulate } from '../../src/library.js';
+import type { Protocol } from '../../src/library/paxos-tui.js';
 
 test('a planned write outlives its leader', () => {
   const faults = [
@@ -14,7 +15,7 @@ test('a planned write outlives its leader', () => {
 });
 
 const echo = {
-  format: 2,
+  paxosTuiFormat: 2,
   nodes: 1,
   requests: [],
   create: () => ({
@@ -40,7 +41,10 @@ test.each([
 });
 
 test('a goal that needs a late request is no stall', () => {
-  const protocol = { ...echo, goal: (nodes: readonly { isAsked: boolean }[]) => nodes.some(({ isAsked }) => isAsked) };
+  const protocol: Protocol<ReturnType<typeof echo.create>> = {
+    ...echo,
+    goal: (nodes) => nodes.some(({ isAsked }) => isAsked),
+  };
   const { verdict, expectation } = simulate({ protocol, faults: [{ at: '15s', do: 'propose tea' }] });
   expect([verdict.violations, expectation.holds]).toEqual([[], true]);
   expect(simulate({ protocol }).verdict.violations).toMatchObject([{ property: 'progress' }]);

@@ -1,4 +1,4 @@
-/** Programs that were written for the types of earlier releases still compile under `tsc --strict`. */
+/** Programs that use the library's types compile under `tsc --strict`, and wrong ones do not. */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,16 +25,6 @@ const programs = {
     const id = (effect: ProtocolEffect): number => ('answer' in effect ? effect.to : 0);
     const send = (effect: ProtocolEffect): { send: unknown } | null =>
       'send' in effect && !('answer' in effect) ? effect : null;`,
-  'own-names': `
-    class Node implements ProtocolNode<{ type: string }> {
-      describe(message: { type: string }) { return message.type; }
-      message(_: number, message: { type: string }) { return [{ log: this.describe(message) }]; }
-    }
-    simulate({ protocol: { nodes: 3, create: () => new Node() } });
-    class Asker { request = ''; start() { return [{ decide: 1, slot: 'first' }]; } }
-    const protocol = { nodes: 3, goal: 'agree', requests: 3,
-      create: (a: number, b: unknown, c: unknown, quorum = 2) => new Asker() };
-    simulate({ protocol });`,
   reassigns: `
     const other = (seed: number): Run => simulate({ seed });
     let run = simulate({ seed: 1 });
@@ -56,24 +46,13 @@ const programs = {
       create: () => ({ request: (id, _request, client) => [{ answer: client.toFixed(), to: id }] }) };
     simulate({ protocol: lock });
     lock.model?.apply(lock.model.create(), 'take', 0);
-    lock.create(0, [0], undefined).request?.(0, 'take');
-    const unmarked = { nodes: 1, clients: 2, model: 'crash-stop', create: () => ({ start: () => [] }) };
-    simulate({ protocol: unmarked });`,
+    lock.create(0, [0], undefined).request?.(0, 'take');`,
   'inline-model': `
     type Put = { key: string; value: number };
     const put = (store: Map<string, number>, { key, value }: Put) => store.set(key, value).size;
     const store: Protocol = { paxosTuiFormat: 2, nodes: 1, clients: [[]], create: () => ({}),
       model: { create: () => new Map(), apply: (state, op) => put(state, op) } };
     simulate({ protocol: { ...store, model: { create: () => ({ count: 0 }), apply: (state) => ++state.count } } });`,
-  'own-optional-parameters': `
-    class Node implements ProtocolNode {
-      done = false;
-      request(id: number, request: unknown, isForwarded = false) { return isForwarded ? [] : [{ answer: 1, to: id }]; }
-    }
-    const enough = (nodes: readonly Node[], quorum = 2) => nodes.filter(({ done }) => done).length >= quorum;
-    const protocol: Protocol<Node> = { nodes: 3, create: () => new Node(), goal: enough, invariants: { enough } };
-    simulate({ protocol, seeds: '3' });
-    simulate({ protocol: { nodes: 1, create: () => new Node(), requests: [1], goal: enough } }).states[0]?.done;`,
   'sees-all-nodes': `
     class Node implements ProtocolNode { done = false; request(id: number, _: string, client: number) { return []; } }
     const protocol: Protocol<Node, { round: number }> = { paxosTuiFormat: 2, nodes: 3, create: () => new Node(),
@@ -87,7 +66,7 @@ const programs = {
     const client: Parameters<NonNullable<ProtocolNode['request']>>[2] = 1;
     interface Asked extends ProtocolNode { request(id: number, text: string): ProtocolEffect[] }
     const wrapped: ProtocolNode = { ...node, request: (...given) => node.request?.(...given) };`,
-  '0.3.0-overrides-methods': `
+  'overrides-methods': `
     const silent = (Base: new () => ProtocolNode) => class extends Base {
       start(): ProtocolEffect[] { return []; }
       message(): ProtocolEffect[] { return []; }
@@ -95,18 +74,18 @@ const programs = {
       request(id: number, request: unknown, client: number) { return super.request?.(id, request, client); }
       describe() { return 'silent'; }
     };`,
-  '0.3.0-reads-client': `
+  'reads-client': `
     const node: ProtocolNode = { request(id, _, client) { client += 1; return [{ answer: client, to: id }]; } };`,
-  '0.4.0-overrides-property': `
-    const silent = (Base: new () => ProtocolNode) => class extends Base { request = (): ProtocolEffect[] => []; };
-    const node: ProtocolNode = { request: (id: number, _: unknown, via: string[] = []) => [{ answer: via, to: id }] };`,
-  '0.4.0-reads-progress': `
+  'overrides-property': `
+    const silent = (Base: new () => ProtocolNode) => class extends Base { request = (): ProtocolEffect[] => []; };`,
+  'reads-progress': `
     const stateOf = (verdict: import('paxos-tui').Verdict): string => verdict.progress.state;
     const run = simulate({ protocol: { nodes: 1, create: () => ({}) }, steps: 'run.ndjson' });
     const taken: number | undefined = run.steps?.taken;
     stateOf(run.verdict);
     stateOf({ holds: false, text: 'not run', violations: [], progress: { state: 'not judged', text: 'not run' } });`,
   'wrong-client': 'const node: ProtocolNode = { request: (id, _, client) => [{ answer: client.length, to: id }] };',
+  'wrong-describe': 'const node: ProtocolNode = { describe: (message: string) => message };',
   'wrong-goal': 'const p: Protocol = { nodes: 1, create: () => ({}), goal: (nodes, quorum: number) => quorum > 1 };',
   'wrong-model': 'const p: Protocol = { nodes: 1, create: () => ({}), model: { create: () => 0, apply: () => 0 } };',
   'wrong-effect': 'simulate({ protocol: { nodes: 1, create: () => ({ start: () => [{ send: 1 }] }) } });',
@@ -129,6 +108,7 @@ test('only the wrong programs are refused', () => {
   const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
   expect([...new Set(stdout.match(/^\S+(?=\(\d)/gm))], stdout).toEqual([
     'wrong-client.mts',
+    'wrong-describe.mts',
     'wrong-effect.mts',
     'wrong-goal.mts',
     'wrong-model.mts',

@@ -152,12 +152,6 @@ test('without a model, the verdict says so, and different answers to one request
   expect(simulate({ protocol: echo({}) }).verdict.text).toContain('answers were not checked');
 });
 
-test('without the mark, "model" and "clients" have no effect', () => {
-  const { verdict, configuration } = runOf(echo({ paxosTuiFormat: undefined, requests: ['a'], model: store }));
-  expect([verdict.state, verdict.checked.includes('linearizability')]).toEqual(['holds', false]);
-  expect(configuration.clients).toHaveLength(1);
-});
-
 test('deciding undefined gets a warning', () => {
   const { warnings } = runOf({ nodes: 2, create: () => ({ start: () => [{ decide: undefined }] }) });
   expect(warnings).toEqual([expect.stringContaining('decides undefined')]);

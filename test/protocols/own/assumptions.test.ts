@@ -8,7 +8,7 @@ import { runInMode, searchModes, shrinkFailure } from '../../../src/protocols/ow
 import { finishShrinking } from '../../../src/protocols/own/lab/shrink.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 
-const marked = (assumptions: Assumptions, protocol: object) =>
+const assuming = (assumptions: Assumptions, protocol: object) =>
   ({ ...protocol, paxosTuiFormat: 2, assumptions }) as Protocol & UserProtocol;
 
 type Flaw = 'overtaken' | 'gap' | 'copy' | 'restart';
@@ -51,7 +51,7 @@ test.each<[Flaw, Assumptions, Assumptions]>([
     for (const mode of searchModes) {
       const runs = (assumptions: Assumptions) =>
         Array.from({ length: 12 }, (_, seed) => {
-          const setup = { protocol: marked(assumptions, counting(flaw)), name: 't', seed, watchdog };
+          const setup = { protocol: assuming(assumptions, counting(flaw)), name: 't', seed, watchdog };
           return { setup, run: runInMode(setup, mode, noFaults) };
         });
       const [right, wrong] = [runs(enough), runs(tooLittle)];
@@ -86,7 +86,7 @@ test('without loss, a broadcast needs no resending, but a crash of its sender st
   tags: 'slow',
 }, () => {
   const holds = (relays: boolean, nodesDownMax: number): boolean =>
-    simulate({ protocol: marked({ ...tcp, nodesDownMax }, greeting(relays)), seeds: '77..88' }).verdict.holds;
+    simulate({ protocol: assuming({ ...tcp, nodesDownMax }, greeting(relays)), seeds: '77..88' }).verdict.holds;
   expect([holds(false, 0), holds(true, 1), holds(false, 1)]).toEqual([true, true, false]);
 });
 
@@ -102,7 +102,7 @@ test('nodes that crash in turn must stay safe, but owe no progress', { tags: 'sl
   });
   const twoAreFresh = (nodes: readonly { isFresh: boolean }[]) => nodes.filter(({ isFresh }) => isFresh).length >= 2;
   const violated = (assumptions: Assumptions, checks: object) =>
-    simulate({ protocol: marked(assumptions, { nodes: 3, create, ...checks }), seeds: 20 }).verdict;
+    simulate({ protocol: assuming(assumptions, { nodes: 3, create, ...checks }), seeds: 20 }).verdict;
   const goal = { goal: twoAreFresh, invariants: { any: () => true } };
   const seesAll = (_: unknown, all: readonly { node: { isFresh: boolean } }[]) => all.some(({ node }) => node.isFresh);
   expect(violated({ nodesDownMax: 1 }, goal).holds).toBe(true);
@@ -119,7 +119,7 @@ test.each<[readonly string[], RegExp | null]>([
   [['restart n1'], /of no restarts at 0\.001 s: n1 restarted$/],
 ])('the verdict names the assumptions, and says first whether %j leave them', (typed, sentence) => {
   const faults = typed.map((fault): Fault => ({ at: '1ms', do: fault }));
-  const { verdict } = simulate({ protocol: marked({ ...tcp, nodesDownMax: 1 }, counting('gap')), faults });
+  const { verdict } = simulate({ protocol: assuming({ ...tcp, nodesDownMax: 1 }, counting('gap')), faults });
   const names = 'ordered links, no loss, no duplicates, at most 1 node down, no restarts';
   expect(verdict.assumptions?.join(', ')).toBe(names);
   if (sentence === null) expect(verdict.text).toBe(`no property was violated (assumed: ${names})`);
@@ -135,7 +135,6 @@ test.each<[unknown, string]>([
   [{ nodesDownMax: 4 }, 'assumptions.nodesDownMax: expected a whole number from 0 to 3, found 4'],
   [['noLoss'], 'assumptions: expected an object such as { noLoss: true, nodesDownMax: 1 }, found ["noLoss"]'],
   [null, 'assumptions: expected an object'],
-])('%j is refused, but only in a marked file', (assumptions, sentence) => {
-  expect(protocolProblem({ ...counting('gap'), assumptions, paxosTuiFormat: 2 })).toContain(sentence);
-  expect(protocolProblem({ ...counting('gap'), assumptions })).toBeNull();
+])('%j is refused', (assumptions, sentence) => {
+  expect(protocolProblem({ ...counting('gap'), assumptions })).toContain(sentence);
 });

@@ -93,15 +93,12 @@ test.each([3, 5, 9])('one seed kills each of %i nodes at the start and later, an
   expect(runs).toEqual(expect.arrayContaining(deathsOf(protocol, 'some')));
 });
 
-test.each([
-  { nodesNeeded: 3 },
-  { nodesNeeded: undefined },
-  { assumptions: { nodesDownMax: 0 } },
-  { paxosTuiFormat: 1 },
-  { goal: undefined },
-])('with %o, no node stays down', (exports) => {
-  expect(deathsOf({ ...paxos, ...exports })).toEqual([]);
-});
+test.each([{ nodesNeeded: 3 }, { nodesNeeded: undefined }, { assumptions: { nodesDownMax: 0 } }, { goal: undefined }])(
+  'with %o, no node stays down',
+  (exports) => {
+    expect(deathsOf({ ...paxos, ...exports })).toEqual([]);
+  },
+);
 
 test('the library finds the stall, unless it is given faults of its own', () => {
   const protocol = roundedUp as Protocol;
@@ -119,7 +116,7 @@ test.each<[RegExp, object]>([
   [/^With n0 down for good, the goal was not reached\. If it must survive that, export nodesNeeded\.$/, roundedUp],
   [/^With n2 down for good, 0 of 5 requests were answered\./, campaignsIf('this.id === 2')],
   [/^With n\d down for good from 0\.\d+ s, [0-4] of 5 requests/, noFailover],
-  [/export nodesNeeded and paxosTuiFormat = 2\.$/, twoPhaseCommit],
+  [/export nodesNeeded\.$/, twoPhaseCommit],
   [/^With any one node down for good, 3 of 3 requests were answered\./, raft],
   [/3 of 3 requests were answered, but the goal was not reached/, { ...raft, goal: () => false }],
   [/was reached \(only the first 9 of 12 nodes were tried\)/, { ...savesAtStart, nodes: 12 }],

@@ -1,4 +1,4 @@
-/** In format 2, invariants see every node and its disk, and may assert. Files without the mark keep their meaning. */
+/** Invariants see every node and its disk, and may assert. */
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
@@ -60,8 +60,7 @@ test('the types let a program call an invariant with the running nodes alone', (
 
 type Leader = { isLeader: boolean; start(): ProtocolEffect[] };
 
-const asserting = (paxosTuiFormat: number, check: (leaders: number) => void): Protocol<Leader> => ({
-  paxosTuiFormat,
+const asserting = (check: (leaders: number) => void): Protocol<Leader> => ({
   nodes: 2,
   create: () => ({
     isLeader: false,
@@ -83,21 +82,16 @@ test.each<[string, (leaders: number) => void, RegExp]>([
   ['assert', (leaders) => assert.ok(leaders < 2, 'zwei Führer'), /zwei Führer \(at invariants\.test\.ts:\d+\)$/],
   ['expect', (leaders) => expect(leaders).toBeLessThan(2), /expected 2 to be less than 2/],
 ])('a failed %s is a violation, whose evidence has its message', (_name, check, message) => {
-  const [violation] = simulate({ protocol: asserting(2, check), seeds: 3 }).verdict.violations;
+  const [violation] = simulate({ protocol: asserting(check), seeds: 3 }).verdict.violations;
   expect(violation).toMatchObject({ property: 'invariants', text: 'one leader' });
   expect(violation?.evidence[1]?.text).toMatch(message);
 });
 
-test.each<[string, number, () => void]>([
-  ['an assertion without the mark', 1, () => assert.fail()],
-  ['another error', 2, () => JSON.parse('')],
-])('%s leaves the verdict unknown', (_name, format, check) => {
-  expect(simulate({ protocol: asserting(format, check) }).verdict).toMatchObject({ holds: false, violations: [] });
-});
-
-test('without the mark, a second parameter keeps its default', () => {
-  const invariants = { limit: (_: unknown, limit: unknown = 3) => limit === 3 };
-  expect(simulate({ protocol: { ...keeping(true), paxosTuiFormat: 1, invariants } }).verdict.holds).toBe(true);
+test('another error leaves the verdict unknown', () => {
+  expect(simulate({ protocol: asserting(() => JSON.parse('')) }).verdict).toMatchObject({
+    holds: false,
+    violations: [],
+  });
 });
 
 type Flagged = { isUp: boolean; start(): ProtocolEffect[] };

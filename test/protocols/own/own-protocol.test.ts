@@ -51,7 +51,8 @@ repeatTest([
   ['async-create', '{ nodes: 1, create: async () => ({}) }', 1, 'create() function returned a promise'],
   ['check-throws', starting('[]', 'invariants: { x: (ns) => ns[9].id }'), 4, "'id') (at check-throws.cjs:1)"],
   ['start-throws', starting('null.x'), 1, '(at start-throws.cjs:1, with an empty disk)'],
-  ['saves-a-map', starting('[{ save: { votes: new Map() } }]', 'paxosTuiFormat: 2'), 1, '"votes" is a Map'],
+  ['saves-a-map', starting('[{ save: { votes: new Map() } }]'), 1, '"votes" is a Map'],
+  ['endless-timer', starting("[{ timer: 't', afterMs: Infinity }]"), 1, 'needs a delay ("afterMs") of 0 ms or more'],
   ['sends-a-set', starting('[{ send: new Set(), to: 0 }, { decide: 1 }]'), 0, 'does not arrive as it was sent'],
   ['misses-goal', starting('[{ decide: 1 }]', 'goal: () => false'), 1, 'VIOLATED progress'],
   ['idles', '{ nodes: 1, create: () => ({}), goal: () => false }', 1, '10.000 s: the time for the goal was up'],
@@ -136,11 +137,6 @@ test('setting a timer again adds one, and cancelling removes all that were set b
   expectTypeOf(firedAfter).returns.toEqualTypeOf<number[] | undefined>();
   expect(firedAfter([early, late])).toEqual([10, 20]);
   expect(firedAfter([early, early, { cancel: 't' }, late, { cancel: 'other' }])).toEqual([20]);
-});
-
-test('a fourth parameter of create with a default value keeps it', () => {
-  const create = (_id: number, _nodes: unknown, _disk: unknown, quorum: unknown = 2) => ({ quorum, start: () => [] });
-  expect(simulate({ protocol: { nodes: 1, create } }).states).toEqual([{ quorum: 2 }]);
 });
 
 /** Node 0 orders the requests, and repeats its log to the others at random times. */

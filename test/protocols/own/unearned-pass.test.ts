@@ -65,9 +65,8 @@ describe('work that escapes a call', () => {
     ['describe() function of n0', { create: () => ({ ...agreeing(), describe: () => leave() }) }],
     ['invariant "fine"', { create: agreeing, invariants: { fine: leave } }],
     ['goal() function', { create: agreeing, goal: leave }],
-  ])('from the %s is unknown in both formats, also in a search', (name, protocol) => {
-    for (const paxosTuiFormat of [1, 2])
-      expect(verdictOf({ ...protocol, paxosTuiFormat }).text).toContain(`your ${name} set a timer`);
+  ])('from the %s is unknown, also in a search', (name, protocol) => {
+    expect(verdictOf(protocol).text).toContain(`your ${name} set a timer`);
     expect(verdictOf(protocol, { seeds: 3, keepGoing: true }).text).toMatch(/^unknown: .* set a timer/);
   });
 
@@ -184,10 +183,9 @@ describe('a decision', () => {
     ['an object with hidden fields', (id) => Object.defineProperty({}, 'id', { value: id })],
     ['a value whose item [1] is a value that contains itself', cyclic],
   ])('that is %s cannot be compared', (what, decisionOf) => {
-    for (const paxosTuiFormat of [1, 2])
-      expect(verdictOf({ ...deciding(decisionOf), paxosTuiFormat }).text).toContain(
-        `unknown: the run was cut off: your start() function of n0 decided ${what}`,
-      );
+    expect(verdictOf(deciding(decisionOf)).text).toContain(
+      `unknown: the run was cut off: your start() function of n0 decided ${what}`,
+    );
   });
 
   test.each<[string, (id: number) => unknown]>([
@@ -203,14 +201,9 @@ describe('a decision', () => {
     expect(verdictOf(deciding(decisionOf)).text).toMatch(/^agreement: /);
   });
 
-  test('for the slot "1" counts for slot 1 in format 1', () => {
-    vi.spyOn(process, 'emitWarning').mockImplementation(nothing);
-    const logOf = (values: (id: number) => readonly unknown[]) => ({
-      paxosTuiFormat: 1,
-      create: (id: number) => ({ start: () => Object.entries(values(id)).map(([slot, decide]) => ({ decide, slot })) }),
-    });
-    expect(verdictOf(logOf(() => ['a', 'b'])).holds).toBe(true);
-    expect(verdictOf(logOf((id) => ['a', id])).text).toContain('n1 decided 1 in slot 1');
+  test('for the slot "1" is refused', () => {
+    const create = () => ({ start: () => [{ decide: 'a', slot: '1' }] });
+    expect(verdictOf({ create }).text).toContain('"slot" must be a whole number');
   });
 });
 
@@ -224,11 +217,14 @@ describe('the result of a check', () => {
     ['a function', () => () => false],
     ['a promise', () => settled],
   ])('is no answer if it is %s', (what, check) => {
-    for (const paxosTuiFormat of [1, 2]) {
-      const protocol = { create: agreeing, paxosTuiFormat };
-      expect(verdictOf({ ...protocol, invariants: { check } }).text).toMatch(RegExp(`^unknown: .*" returned ${what}`));
-      expect(verdictOf({ ...protocol, goal: check }).text).toMatch(RegExp(`^unknown: .*goal.* returned ${what}`));
-    }
+    const protocol = { create: agreeing };
+    expect(verdictOf({ ...protocol, invariants: { check } }).text).toMatch(RegExp(`^unknown: .*" returned ${what}`));
+    expect(verdictOf({ ...protocol, goal: check }).text).toMatch(RegExp(`^unknown: .*goal.* returned ${what}`));
+  });
+
+  test('is a violation if it is null, and the verdict says why', () => {
+    const { text } = verdictOf({ create: agreeing, invariants: { check: () => null } });
+    expect(text).toContain('it returned null, which counts as false');
   });
 
   test('holds if it is a node that was found', () => {

@@ -1,4 +1,4 @@
-/** The second argument of invariants and of the goal, in format 2: every node by its id, with its disk. */
+/** The second argument of invariants and of the goal: every node by its id, with its disk. */
 import { nodeId, type NodeId } from '../../../paxos/ballot.js';
 import type { ProtocolMachine } from './protocol-machine.js';
 import type { UserNode, UserProtocol } from './user-protocol.js';
