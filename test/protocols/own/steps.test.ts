@@ -128,11 +128,11 @@ test('a node that is killed again while it starts has crashed once', () => {
 });
 
 test.each([
-  { seed: 3, found: 0, text: /^all \d+ steps were taken/ },
+  { seed: 3, found: 0, text: /^all \d+ steps were replayed/ },
   {
     seed: 1,
     found: 1,
-    text: /^step 1 cannot be taken \(n0 restarts\): the recording lacks the step that wrote this disk/,
+    text: /^step 1 of \d+ cannot be replayed \(n0 restarts\): the recording lacks the step that wrote this disk/,
   },
 ])('a node that is killed during its first start, and then finds $found records', ({ seed, found, text }) => {
   const protocol = mute(true);
@@ -143,7 +143,7 @@ test.each([
   const run = runProtocol(setupOf(protocol, seed), { rules: [], events });
   const first = run.records.find((record) => record.kind === 'step' && record.node === 0);
   expect(first).toMatchObject({ incarnation: 2, input: { recovered: { length: found } } });
-  expect(takenAgain(protocol, run).libraryText).toMatch(text);
+  expect(takenAgain(protocol, run).text).toMatch(text);
 });
 
 type Edit = {
@@ -189,14 +189,14 @@ describe('the rule', () => {
   const withHello = (value: number) => [{ type: 'hello' }, { type: 'offer', value }];
 
   test.each<[string, Edit, string]>([
-    ['a fix', { decides: (value) => value }, 'all 2 steps were taken, and the violation is gone'],
+    ['a fix', { decides: (value) => value }, 'all 2 steps were replayed, and the violation is gone'],
     ['a further field', { offer: (value) => [{ by: 'me', type: 'offer', value }] }, 'is still there'],
     ['a further message before it', { offer: withHello }, 'is still there'],
     ['a longer timer', { atStart: () => [{ ...timer, afterMs: 90_000 }] }, 'is still there'],
     [
       'another type',
       { offer: (value) => [{ type: 'bid', value }] },
-      'step 2 cannot be taken (n1 gets offer from n0): n0 no longer sends offer to n1 in step 1',
+      'step 2 of 2 cannot be replayed (n1 gets offer from n0): n0 no longer sends offer to n1 in step 1',
     ],
     [
       'the same message from another step',
@@ -206,12 +206,12 @@ describe('the rule', () => {
     [
       'another timer',
       { atStart: () => [{ ...timer, timer: 'bid' }] },
-      'step 1 cannot be taken (the timer "offer" of n0 fires): n0 no longer has that timer',
+      'step 1 of 2 cannot be replayed (the timer "offer" of n0 fires): n0 no longer has that timer',
     ],
     [
       'another violation',
       { exports: { invariants: { never: () => false } } },
-      '0 of 2 steps were taken, and another violation came; the recording has agreement: n1 decided',
+      '0 of 2 steps were replayed, and another violation came; the recording has agreement: n1 decided',
     ],
   ])('%s', (_name, edit, text) => expect(again(edit).steps?.text).toContain(text));
 

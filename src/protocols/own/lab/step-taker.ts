@@ -33,7 +33,8 @@ export class StepTaker {
   readonly recordCounts: number[] = [];
   /** For each step, the number of records before its own event. */
   readonly ownRecordCounts: number[] = [];
-  refusal: { readonly step: Step; readonly reason: string } | null = null;
+  /** The sentence about a step that cannot be replayed. */
+  refusal: string | null = null;
   skippedCount = 0;
   /** The steps before which something came that the recording does not know. */
   readonly precededSteps = new Set<number>();
@@ -111,8 +112,9 @@ export class StepTaker {
         this.skippedCount++;
         continue;
       }
-      this.refusal = { step, reason };
-      stage.cutOffReason = `step ${step.number} cannot be taken (${stepWords(step, configuration.names)}): ${reason}`;
+      const words = stepWords(step, configuration.names);
+      this.refusal = `step ${step.number} of ${steps.length} cannot be replayed (${words}): ${reason}`;
+      stage.cutOffReason = this.refusal;
       return;
     }
     this.recordCounts.push(this.records.length);

@@ -8,7 +8,7 @@ import { isSameViolation, type ProtocolRun, type ProtocolSetup, runOnStage } fro
 import { isStall, type Schedule } from './schedule.js';
 import type { StageOptions } from './stage.js';
 import { type ReplayMode, StepTaker } from './step-taker.js';
-import { firstStart, type Step, stepWords } from './steps.js';
+import { firstStart, type Step } from './steps.js';
 
 /** Only 'gone' is a pass. It is also the ending if neither the recording nor this run has a failure. */
 export type Ending = 'still there' | 'another failure' | 'gone' | 'not taken' | 'unknown';
@@ -18,8 +18,6 @@ export type TakenSteps = {
   readonly ending: Ending;
   /** The ending as a sentence. */
   readonly text: string;
-  /** The same in the words that the library has released. */
-  readonly libraryText: string;
   /** Sentences about the ways in which the run differs from the recording, though the steps do not show it. */
   readonly notes: readonly string[];
   /** The number of records before the first step, and after each one that was taken. */
@@ -49,9 +47,7 @@ export function takeSteps(given: Omit<ProtocolSetup, 'seed'>, schedule: Schedule
     // The steps themselves show when the clients ask.
     run: { ...run, faults: noFaults },
     ending,
-    text:
-      refusalText(schedule, taker) ?? endingText(ending, schedule, run, taken, doubt ?? unknown ?? null, 'replayed'),
-    libraryText: endingText(ending, schedule, run, taken, doubt, 'taken'),
+    text: taker.refusal ?? endingText(ending, schedule, run, taken, doubt ?? unknown ?? null),
     notes: notesOf(schedule, taker),
     recordCounts: Array.from({ length: taken + 1 }, (_, index) => taker.recordCounts[index] ?? run.records.length),
     numbers,
@@ -73,13 +69,6 @@ export function runSchedule(
   const setup: ProtocolSetup = { ...given, seed: schedule.seed, hostOf: (node, start) => taker.hostOf(node, start) };
   const run = runOnStage(setup, createStage, { ...noFaults, clientWaits: schedule.clientWaits });
   return { run, taker };
-}
-
-function refusalText({ steps, configuration }: Schedule, { refusal }: StepTaker): string | null {
-  if (refusal === null) return null;
-  const { step, reason } = refusal;
-  const words = stepWords(step, configuration.names);
-  return `step ${step.number} of ${steps.length} cannot be replayed (${words}): ${reason}`;
 }
 
 function recordOf({ type }: Step, records: readonly TraceRecord[], from: number): TraceRecord | undefined {
@@ -133,25 +122,23 @@ function endingText(
   run: ProtocolRun,
   taken: number,
   doubt: string | null,
-  verb: 'taken' | 'replayed',
 ): string {
   const { verdict, outcome } = run;
-  const all = taken === 1 ? `the 1 step was ${verb}` : `all ${formatQuantity(taken, 'step')} were ${verb}`;
-  const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} ${verb}`;
+  const all = taken === 1 ? 'the 1 step was replayed' : `all ${formatQuantity(taken, 'step')} were replayed`;
+  const part = `${taken} of ${formatQuantity(steps.length, 'step')} ${taken === 1 ? 'was' : 'were'} replayed`;
   const done = steps.length === 0 ? 'the recording needs no steps' : taken === steps.length ? all : part;
   const { violation = null } = failure.kind === 'violation' ? failure : {};
   const recorded = violation === null || violation.property === 'progress' ? 'stall' : 'violation';
   switch (ending) {
     case 'still there':
       return `${done}, and the ${recorded} is still there`;
-    case 'not taken':
-      return `${run.cutOffReason}. So this run does not show that the bug is gone`;
     case 'another failure': {
       const found = verdict.state === 'violated' ? 'another violation came' : `work is left undone (${outcome.text})`;
       if (failure.kind === 'undone') return `${done}, and ${found}; the recording has a stall`;
       const shown = violation === null ? 'no violation' : `${violation.property}: ${violation.text}`;
       return `${done}, and ${found}; the recording has ${shown}`;
     }
+    case 'not taken':
     case 'unknown':
       return `${done}, but ${doubt ?? 'safety is unknown. So this run does not show that the bug is gone'}`;
     case 'gone':
