@@ -58,28 +58,6 @@ describe('membership and leadership', () => {
     ]);
   });
 
-  test('a replica that asks to join but never answers a bootstrap probe is reported as outdated', () => {
-    const lines = createReplicaOutput(nodeId(0));
-    const hear = (from: number, message: Message): string[] => {
-      const asks: Effect = {
-        type: 'send',
-        to: [nodeId(from)],
-        message: { type: 'bootstrap-probe', start: 1, round: 1 },
-      };
-      return lines.formatStep({ type: 'message', from: nodeId(from), message }, message.type === 'join' ? [asks] : []);
-    };
-    const sentence =
-      'replica 1 does not answer, perhaps because it runs an older version of paxos-tui. ' +
-      'Start all replicas with the same version';
-    const joins = Array.from({ length: 12 }, () => hear(1, { type: 'join' }));
-    expect(joins.flat()).toEqual([sentence]);
-    const answered = Array.from({ length: 12 }, () => [
-      ...hear(2, { type: 'join' }),
-      ...hear(2, { type: 'bootstrap-empty', start: 1, round: 1 }),
-    ]);
-    expect(answered.flat()).toEqual([]);
-  });
-
   test('the initial configuration and later ones are printed', () => {
     const configured = (number: number, from: number, ...ids: number[]): Effect => ({
       type: 'configured',

@@ -31,35 +31,10 @@ type Line =
  */
 const slotsPerHistoryHash = 2;
 
-/**
- * While the cluster is forming, a peer sends us `join`, and we send back `bootstrap-probe`. The peer should answer the
- * probe, but version 0.1.0 does not. After this many unanswered probes, we warn that the peer may run an old version.
- */
-const unansweredJoinsMax = 5;
-
 export function createReplicaOutput(self: NodeId): ReplicaOutput {
   /** Values of decided slots that cannot be executed yet, since a lower slot is missing. */
   const decided = new Map<Slot, string>();
   let waitedFor = '';
-  const unanswered = new Map<NodeId, number>();
-  /**
-   * Returns a warning if another replica seems to run version 0.1.0. That version never answers a `bootstrap-probe`, so
-   * the cluster cannot form.
-   */
-  const oldVersionLines = (input: Input, effects: readonly Effect[]): string[] => {
-    if (input.type !== 'message') return [];
-    const { from, message } = input;
-    if (message.type === 'bootstrap-empty') unanswered.delete(from);
-    const isAsked = effects.some((effect) => effect.type === 'send' && effect.message.type === 'bootstrap-probe');
-    if (message.type !== 'join' || !isAsked) return [];
-    const count = (unanswered.get(from) ?? 0) + 1;
-    unanswered.set(from, count);
-    if (count !== unansweredJoinsMax) return [];
-    return [
-      `replica ${from} does not answer, perhaps because it runs an older version of paxos-tui. ` +
-        'Start all replicas with the same version',
-    ];
-  };
   /** The ballot of another replica that is trying to become leader. Null if we know of no such election. */
   let candidate: Ballot | null = null;
   /** This replica's disk id; null until it has started. */
@@ -145,11 +120,7 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       const isStart = input.type === 'boot';
       if (isStart) disk = input.disk ?? null;
       const told = mergeNoOpLines(effects.flatMap((effect) => linesOf(effect, input)));
-      const lines = [
-        ...newLeaderLines(input).map(news),
-        ...told,
-        ...[...nonVoterLines(effects, self, disk), ...oldVersionLines(input, effects)].map(news),
-      ];
+      const lines = [...newLeaderLines(input).map(news), ...told, ...nonVoterLines(effects, self, disk).map(news)];
       return isStart ? summarizeRecovery(effects, lines) : lines.map(lineText);
     },
   };
