@@ -110,7 +110,7 @@ describe('a cluster that does not answer yet', () => {
     const [socket] = await connected;
     vi.advanceTimersByTime(30_000);
     expect(onBusy).toHaveBeenCalledTimes(1);
-    socket.send(JSON.stringify({ type: 'welcome', mayControl: false }));
+    socket.send(JSON.stringify({ type: 'welcome', mayControl: false, nowMs: 0 }));
     const attached = await attaching;
     expect(attached.ok).toBe(true);
     if (attached.ok) attachedSessions.push(attached.session);

@@ -18,7 +18,7 @@ async function attachTo(sent: readonly unknown[]) {
   const hub = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => hub.close());
   hub.on('connection', (socket, { url }) => {
-    socket.send(JSON.stringify({ type: 'welcome', mayControl: false }));
+    socket.send(JSON.stringify({ type: 'welcome', mayControl: false, nowMs: 0 }));
     if (!url?.includes('=none')) socket.send(JSON.stringify({ type: 'records', records: sent }));
   });
   await once(hub, 'listening');

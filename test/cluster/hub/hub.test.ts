@@ -75,7 +75,7 @@ describe('authentication', () => {
 
   test('the path does not matter', async () => {
     const welcome = await firstFrame(hub.viewUrl.replace('/?', '/some/path?'), {});
-    expect(welcome).toEqual({ type: 'welcome', mayControl: false, knowsPause: true, nowMs: expect.any(Number) });
+    expect(welcome).toEqual({ type: 'welcome', mayControl: false, nowMs: expect.any(Number) });
   });
 });
 
