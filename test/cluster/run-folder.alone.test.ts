@@ -116,15 +116,14 @@ test('removeStaleRunFolders() removes abandoned run folders and no others', asyn
   const elsewhere = own.replace(`run-${process.pid}-`, `run-${spawnSync('true').pid}-`);
   renameSync(own, elsewhere);
   const foreign = join(runtimeFolderPath(), `run-${process.pid}-0badc0de-abcdef`);
-  const older = join(runtimeFolderPath(), `run-${spawnSync('true').pid}-abcdef`);
-  const forgotten = `${older.slice(0, -1)}0`;
+  const forgotten = `${foreign.slice(0, -1)}0`;
   const kept = join(runtimeFolderPath(), 'trace-abcdef.ndjson');
-  for (const path of [foreign, older, forgotten, kept]) mkdirSync(path);
+  for (const path of [foreign, forgotten, kept]) mkdirSync(path);
   const longAgo = Date.now() / 1000 - 4 * 24 * 3600;
   utimesSync(forgotten, longAgo, longAgo);
   await removeStaleRunFolders();
-  const isThere = [elsewhere, foreign, older, kept, left, forgotten].map((path) => existsSync(path));
-  expect(isThere).toEqual([true, true, true, true, false, false]);
+  const isThere = [elsewhere, foreign, kept, left, forgotten].map((path) => existsSync(path));
+  expect(isThere).toEqual([true, true, true, false, false]);
 });
 
 test('a run that ends while its folder is examined causes no error', async () => {
@@ -154,13 +153,13 @@ test('the folder of a run that is just starting is never removed as stale', asyn
 
 test.skipIf(lacks('Linux'))('a live run is also found in a folder with a very long path', async () => {
   vi.stubEnv('TMPDIR', join(temporary, 'long'.repeat(30)));
-  const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid };
+  const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid, workingFolder: '/' };
   writeControlFile(createRunFolder(), control);
   expect(await findControlFile(4711)).toEqual(control);
 });
 
 test('a control file is found by the port of its run, but only while the run is alive', async () => {
-  const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid };
+  const control = { url: 'ws://127.0.0.1:4711/?view=x', controlToken: 'secret', pid: process.pid, workingFolder: '/' };
   writeControlFile(createRunFolder(), control);
   const left = { ...planRunFolder(), controlFilePath: join(await abandoned(), 'control.json') };
   writeControlFile(left, { ...control, url: 'ws://127.0.0.1:4712/?view=x' });

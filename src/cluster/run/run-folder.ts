@@ -12,7 +12,7 @@ import { maxOf } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { replicasOf } from '../../paxos/settings/log-settings.js';
 import { machineBootId } from '../../system/machine-clock.js';
-import { isProcessAlive, userId } from '../../schema/discovery-file.js';
+import { userId } from '../../schema/discovery-file.js';
 import type { Preset } from '../../schema/preset.js';
 import { stateOfLock, takeLock } from '../../system/folder-lock.js';
 import { isOpenToOthers, temporaryFolderVariable } from '../../system/platform.js';
@@ -25,8 +25,8 @@ export type ControlFile = {
   readonly url: string;
   readonly controlToken: string;
   readonly pid: number;
-  /** The folder in which the run was started, to which its preset's path is relative. Older runs do not say. */
-  readonly workingFolder?: string;
+  /** The folder in which the run was started, to which its preset's path is relative. */
+  readonly workingFolder: string;
 };
 
 export type RunFolder = {
@@ -41,11 +41,8 @@ export type RunFolder = {
 /**
  * Matches the name of a run folder: run-PID-KERNELID-RANDOM. KERNELID identifies the machine. PID is only informative,
  * since pids are not unique across containers.
- *
- * Also matches run-PID-RANDOM, the format of version 0.1.0. That version trusts the PID when it removes old folders. It
- * does not recognise the new format, so it leaves our folders alone.
  */
-const runFolderPattern = /^run-(\d+)-(?:(\w+)-)?\w{6}$/;
+const runFolderPattern = /^run-\d+-(\w+)-\w{6}$/;
 const lockFileName = 'alive';
 const traceFileName = 'trace.ndjson';
 /**
@@ -154,7 +151,7 @@ export async function findRunningClusters(): Promise<readonly FoundCluster[]> {
   const found: FoundCluster[] = [];
   for await (const { control, path } of findLiveRuns(() => true)) {
     const url = new URL(control.url).origin;
-    found.push({ url, tracePath: join(path, traceFileName), workingFolder: control.workingFolder ?? '.' });
+    found.push({ url, tracePath: join(path, traceFileName), workingFolder: control.workingFolder });
   }
   return found;
 }
@@ -194,8 +191,7 @@ export async function removeStaleRunFolders(): Promise<void> {
 }
 
 async function runOwnerState(runtimeFolder: string, name: string): Promise<'alive' | 'gone' | 'unknown'> {
-  const [, pid, kernel] = runFolderPattern.exec(name) ?? [];
-  if (kernel === undefined) return isProcessAlive(Number(pid)) ? 'alive' : 'unknown';
+  const [, kernel] = runFolderPattern.exec(name) ?? [];
   const state = kernel === kernelId() ? await stateOfLock(join(runtimeFolder, name, lockFileName)) : 'none';
   return state === 'none' ? 'unknown' : state === 'held' ? 'alive' : 'gone';
 }
@@ -245,7 +241,12 @@ function readControlFile(path: string): ControlFile | null {
   }
 }
 
-const controlFileShape = v.object({ url: v.string(), controlToken: v.string(), pid: v.number() });
+const controlFileShape = v.object({
+  url: v.string(),
+  controlToken: v.string(),
+  pid: v.number(),
+  workingFolder: v.string(),
+});
 
 // Starts the guard, the process that cleans up if paxos-tui is killed. The guard starts before the run folder is
 // created, and exits last.
