@@ -41,7 +41,7 @@ Exit codes:
  * Options accepted for compatibility with `manual_client.py`, the client of a separate Python chat service
  * (docs/cluster-files.md).
  */
-type LegacyClientOptions = ClientOptions & {
+type ManualClientOptions = ClientOptions & {
   readonly client_id?: number | undefined;
   readonly config_path?: string | undefined;
   readonly msg_loss?: number | undefined;
@@ -81,13 +81,11 @@ export function addClientCommand(
     .addOption(new Option('--msg_loss <percent>').argParser(minusOneAsUndefined(parsePercent)).hideHelp())
     .addOption(new Option('--skip_slot <n>').argParser(minusOneAsUndefined(wholeNumberParser(0, 999_999))).hideHelp())
     .addHelpText('after', helpText)
-    .action(
-      async ({ client_id: idAsOfOld, config_path: configAsOfOld, msg_loss: loss, ...own }: LegacyClientOptions) => {
-        const { runClient } = await import('./client.js');
-        const named = { id: own.id ?? idAsOfOld, config: own.config ?? configAsOfOld, loss };
-        setExitCode(await runClient({ ...program.opts<RunOptions>(), ...own, ...named }, installation));
-      },
-    );
+    .action(async ({ client_id: manualId, config_path: manualConfig, msg_loss: loss, ...own }: ManualClientOptions) => {
+      const { runClient } = await import('./client.js');
+      const named = { id: own.id ?? manualId, config: own.config ?? manualConfig, loss };
+      setExitCode(await runClient({ ...program.opts<RunOptions>(), ...own, ...named }, installation));
+    });
 }
 
 /** Parses the address that the client itself uses. */

@@ -79,7 +79,7 @@ export function addReplicaCommand(program: Command, setExitCode: (code: number) 
     .action(async (own: ReplicaCommandOptions) => {
       const { runReplica } = await import('./replica.js');
       const { seed, app } = program.opts<RunOptions>();
-      setExitCode(await runReplica({ ...replaceLegacyOptionNames(own), seed, app }));
+      setExitCode(await runReplica({ ...translateManualReplicaOptions(own), seed, app }));
     });
 }
 
@@ -130,7 +130,7 @@ type ReplicaCommandOptions = Omit<ReplicaOptions, 'seed'> & {
  * Translates option names such as --replica_id, which we accept for compatibility with the Python script
  * `manual_replica.py` (see docs/cluster-files.md).
  */
-function replaceLegacyOptionNames(own: ReplicaCommandOptions): Omit<ReplicaOptions, 'seed'> {
+function translateManualReplicaOptions(own: ReplicaCommandOptions): Omit<ReplicaOptions, 'seed'> {
   const { replica_id: id, config_path: config, log_dir: logDir, skip_slot: skipSlot, msg_loss: loss, ...named } = own;
   return { id, config, logDir, skipSlot, loss, ...named };
 }
