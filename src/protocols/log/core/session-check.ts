@@ -6,27 +6,23 @@
  * supervisor needs no check: it gives each of its clients a different id.
  *
  * The question is a `read` with the sequence number 0, which no operation has. The leader treats it as linearizable,
- * so it sees every session that had executed a command when the question arrived. Its operation is a real read of the
- * app. A leader of a release without the check simply answers that read, and the client goes on unchecked.
+ * so it sees every session that had executed a command when the question arrived.
  */
 import { digestOfText } from '../../../paxos/encoding/digest.js';
 import type { AppName } from '../../../paxos/settings/app.js';
 
 export const sessionCheckSequence = 0;
 
-/** A cheap read of each app. A user's state machine has no reads, so an older leader never answers its check. */
-export const sessionCheckReads: { readonly [Name in AppName]: string | null } = {
+/** The operation that each app's check carries. No leader executes it, but datagrams and recordings have these texts. */
+export const sessionCheckReads: { readonly [Name in AppName]: string } = {
   kv: 'get session-check',
   chat: 'history 1',
   bank: 'total',
   register: 'read',
-  custom: null,
+  custom: 'session-check',
 };
 
-/**
- * Returns the leader's answer to a check. The text is part of the wire format. It names the id, so that a stored value
- * in an older leader's answer cannot make a client draw again and again.
- */
+/** Returns the leader's answer to a check. The text is part of the wire format. */
 export const sessionCheckResult = (session: number, isTaken: boolean): string =>
   `session ${session} is ${isTaken ? 'taken' : 'free'}`;
 

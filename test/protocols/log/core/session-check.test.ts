@@ -5,14 +5,13 @@ import type { Effect, Input } from '../../../../src/paxos/effect.js';
 import { formatAnswer } from '../../../../src/paxos/encoding/command.js';
 import { createLogClient, stepLogClient } from '../../../../src/protocols/log/core/client/client.js';
 import { createReplicaMachine } from '../../../../src/protocols/log/core/replica.js';
-import { sessionCheckReads } from '../../../../src/protocols/log/core/session-check.js';
-import { startApp } from '../../../../src/protocols/log/core/state-machine.js';
-import { type AppName, appNames } from '../../../../src/paxos/settings/app.js';
+import type { AppName } from '../../../../src/paxos/settings/app.js';
 import { supervisedSessionId } from '../../../../src/node/process/session-id.js';
 
 const [replicaNode, clientNode] = [nodeId(0), nodeId(9)];
 const boot = { type: 'boot', incarnation: 1, canVote: true, recovered: [], byHand: true } as const;
 const propose = (value: string): Input => ({ type: 'propose', decree: decreeNumber(0), value, proposer: null });
+const retry = (attempt: number): Input => ({ type: 'timer', timer: { type: 'operation-retry', attempt } });
 const messagesIn = (effects: readonly Effect[]) =>
   effects.flatMap((effect) => (effect.type === 'send' ? [effect.message] : []));
 
@@ -26,8 +25,8 @@ function startClient(disk: string, app: AppName = 'kv'): Step {
   return (input) => stepLogClient(client, input);
 }
 
-/** Starts a log of one replica. Returns a function that runs a client's operation, and returns its results. */
-function startLog(): (client: Step, operation: string) => readonly string[] {
+/** Starts a log of one replica. Returns a function that gives a client an input, and returns the results that follow. */
+function startLog(): (client: Step, input: Input) => readonly string[] {
   const quorums = { phase1: 1, phase2: 1 };
   const sizes = { window: 4, batchMax: 8, snapshotEvery: 2, skipSlot: null };
   const log = { members: [replicaNode], joiners: [], quorums, app: 'kv', ...sizes } as const;
@@ -41,7 +40,7 @@ function startLog(): (client: Step, operation: string) => readonly string[] {
       return effect.to.flatMap((to) => carry(client, to, to === replicaNode ? replica.step(input) : client(input)));
     });
   carry(() => [], replicaNode, replica.step({ ...boot, session: 1, disk: 'r' }));
-  return (client, operation) => carry(client, clientNode, client(propose(operation)));
+  return (client, input) => carry(client, clientNode, client(input));
 }
 
 test.each([
@@ -52,19 +51,17 @@ test.each([
 ])('clients that draw the id of a session that %s lose no write', (_what, operations) => {
   const run = startLog();
   const first = startClient('first');
-  for (const operation of operations) expect(run(first, operation)).toHaveLength(1);
+  for (const operation of operations) expect(run(first, propose(operation))).toHaveLength(1);
   for (const name of ['second', 'third']) {
     const twin = startClient(name);
-    const results = [`put b ${name}`, `put c ${name}`, 'get b', 'get c'].flatMap((operation) => run(twin, operation));
+    const results = [`put b ${name}`, `put c ${name}`, 'get b', 'get c'].flatMap((operation) =>
+      run(twin, propose(operation)),
+    );
     expect(results).toEqual(['ok', 'ok', name, name]);
   }
 });
 
-test.each(appNames)('an older leader can answer the check of %s as an ordinary read', (app) => {
-  expect(startApp(app, null).isRead(sessionCheckReads[app] ?? '')).toBe(true);
-});
-
-test('operations wait for one check, and any answer of an older leader releases them', () => {
+test('operations wait for one check, and only its answer releases them', () => {
   const client = startClient('disk');
   expect(messagesIn([...client(propose('put a 1')), ...client(propose('get a'))])).toMatchObject([
     { type: 'read', session: 77, sequence: 0 },
@@ -74,23 +71,27 @@ test('operations wait for one check, and any answer of an older leader releases 
     return client({ type: 'message', from: replicaNode, message });
   };
   expect(reply(1, 'ok')).toEqual([]);
-  expect(messagesIn(reply(0, '(none)'))).toMatchObject([{ type: 'client-request' }, { type: 'read', sequence: 2 }]);
+  expect(messagesIn(reply(0, 'session 77 is free'))).toMatchObject([
+    { type: 'client-request' },
+    { type: 'read', sequence: 2 },
+  ]);
   expect(reply(0, 'session 77 is taken')).toEqual([]);
 });
 
-test.each([
-  ['kv', 'silent', false],
-  ['custom', 'without a leader', false],
-  ['custom', 'silent', true],
-] as const)('a client of the app %s, whose replicas are %s, goes on unchecked: %s', (app, replicas, goesOn) => {
-  const client = startClient('disk', app);
-  const effects = [...client(propose('put a 1'))];
-  for (let attempt = 0; attempt < 40; attempt++) {
-    if (replicas !== 'silent')
-      client({ type: 'message', from: replicaNode, message: { type: 'redirect', session: 77, leader: null } });
-    effects.push(...client({ type: 'timer', timer: { type: 'operation-retry', attempt } }));
-  }
-  expect(messagesIn(effects).some(({ type }) => type === 'client-request')).toBe(goesOn);
+test.each(['kv', 'custom'] as const)('a client of the app %s that starts in a partition waits for its check', (app) => {
+  // The log is a key-value store in each case. Its leader answers a check without asking the app.
+  const run = startLog();
+  expect(run(startClient('first'), propose('put a 1'))).toEqual(['ok']);
+  const twin = startClient('second', app);
+  const lost = [...twin(propose('put b 2'))];
+  const ticksInPartition = 1_000;
+  for (let tick = 0; tick < ticksInPartition; tick++) lost.push(...twin(retry(tick)));
+  expect(messagesIn(lost).length).toBeGreaterThan(100);
+  expect(messagesIn(lost).filter((message) => message.type !== 'read' || message.sequence !== 0)).toEqual([]);
+  const results = [0, 1, 2].flatMap((tick) => run(twin, retry(ticksInPartition + tick)));
+  expect(results).toEqual(['ok']);
+  // Unchecked, the twin would get the first client's stored "ok", and its write would be lost.
+  expect(run(startClient('third'), propose('get b'))).toEqual(['2']);
 });
 
 test('a supervisor gives every start of every node a different session id', () => {
