@@ -1,11 +1,11 @@
-/** Controls a headless Chromium through its DevTools protocol. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+/** Opens a tab in the Chromium that is installed. Playwright drives it, and downloads no browser of its own. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import WebSocket from 'ws';
-import { within } from '../waiting.js';
+import { type Browser, type CDPSession, chromium, type Page } from 'playwright-core';
+import { expect } from 'vitest';
+import { deadlineMs } from '../waiting.js';
 
 export const chromiumPath: string | null =
   ['chromium', 'chromium-browser', 'google-chrome']
@@ -24,119 +24,51 @@ function canStart(program: string): boolean {
   return stdout?.includes('<p>readable</p>') === true;
 }
 
-export type Browser = {
-  /** Opens a file, and waits until its page has started. */
-  open(file: string, hash?: string): Promise<void>;
-  /** Sends a command of the DevTools protocol. */
-  send<Result>(method: string, params?: object): Promise<Result>;
-  evaluate(expression: string): Promise<unknown>;
-  press(key: string): Promise<void>;
-  /** Clicks with the mouse on the middle of the element that the expression finds. */
-  click(expression: string): Promise<void>;
-  /** Sets the size of the window, and whether it asks for dark colours. */
-  setWindow(window: { readonly width: number; readonly height: number; readonly isDark: boolean }): Promise<void>;
-  /** Waits until the expression is true in the page. */
-  until(expression: string): Promise<void>;
-  /** Exceptions and log entries of the page, such as requests that its content security policy blocked. */
-  readonly problems: readonly string[];
-  /** The address of every request, also of the page itself. */
-  readonly requests: readonly string[];
-  close(): Promise<void>;
+export type Chromium = {
+  readonly browser: Browser;
+  readonly tab: Page;
+  /** For what Playwright lacks: swipes, and turning an open tab into a phone's. */
+  readonly devTools: CDPSession;
+  /** The page's exceptions and console lines, such as requests that its content security policy blocked. */
+  readonly problems: string[];
 };
 
-const waitMaxMs = 60_000;
-
-type Reply = { readonly id?: number; readonly method?: string; readonly result?: unknown; readonly params?: unknown };
-
-export async function startChromium(program: string): Promise<Browser> {
-  const profile = mkdtempSync(path.join(tmpdir(), 'paxos-tui-chromium-'));
-  const offline = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
+export async function startChromium(executablePath: string): Promise<Chromium> {
   // Chromium refuses to start as root unless its sandbox is off.
-  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  const options = ['--headless=new', '--disable-gpu', '--remote-debugging-port=0', ...offline, ...sandbox];
-  const child = spawn(program, [...options, `--user-data-dir=${profile}`, '--window-size=1280,720', 'about:blank'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    // Chromium leaves a folder there when it is ended by a signal.
-    env: { ...process.env, TMPDIR: profile },
-  });
-  // 'close' also waits for Chromium's child processes, which share its stderr and keep writing to the profile.
-  const exit = once(child, 'close');
-  let told = '';
-  const listening = new Promise<string>((resolve, reject) => {
-    child.stderr.on('data', (chunk) => {
-      told += chunk;
-      const [, host] = /ws:\/\/([\d.]+:\d+)\//.exec(told) ?? [];
-      if (host !== undefined) resolve(host);
-    });
-    void exit.then(() => reject(new Error(`Chromium ended: ${told}`)));
-  });
-  const address = await within(listening, { wanted: "Chromium's address", seen: () => told });
-  const targets = (await (await fetch(`http://${address}/json`)).json()) as readonly Record<string, string>[];
-  const socket = new WebSocket(targets.find(({ type }) => type === 'page')?.webSocketDebuggerUrl ?? '');
-  await once(socket, 'open');
-  const replies = new Map<number, (result: unknown) => void>();
+  const chromiumSandbox = process.getuid?.() !== 0;
+  const browser = await chromium.launch({ executablePath, chromiumSandbox, args: ['--disable-gpu', '--disable-quic'] });
+  const tab = await browser.newPage({ viewport: null, permissions: ['clipboard-read', 'clipboard-write'] });
+  tab.setDefaultTimeout(deadlineMs);
   const problems: string[] = [];
-  const requests: string[] = [];
-  let newestId = 0;
-  socket.on('message', (data) => {
-    const { id, method, result, params } = JSON.parse(String(data)) as Reply;
-    if (id !== undefined) replies.get(id)?.(result);
-    if (method === 'Runtime.exceptionThrown' || method === 'Log.entryAdded') problems.push(JSON.stringify(params));
-    if (method === 'Network.requestWillBeSent') requests.push((params as { request: { url: string } }).request.url);
+  tab.on('pageerror', (error) => problems.push(String(error.stack)));
+  tab.on('console', (line) => problems.push(line.text()));
+  const started = { browser, tab, devTools: await tab.context().newCDPSession(tab), problems };
+  await setWindow(started, { width: 1280, height: 720, isDark: false });
+  return started;
+}
+
+type Window = { readonly width: number; readonly height: number; readonly isDark: boolean };
+
+export async function setWindow({ tab, devTools }: Chromium, { width, height, isDark }: Window): Promise<void> {
+  await devTools.send('Emulation.setDeviceMetricsOverride', {
+    width,
+    height,
+    deviceScaleFactor: 1,
+    mobile: width < 600,
   });
-  const send = <Result>(method: string, params: object = {}): Promise<Result> =>
-    within(
-      new Promise((resolve) => {
-        replies.set(++newestId, resolve as (result: unknown) => void);
-        socket.send(JSON.stringify({ id: newestId, method, params }));
-      }),
-      { wanted: `the reply to ${method} ${JSON.stringify(params).slice(0, 200)}`, seen: () => problems },
-    );
-  for (const domain of ['Runtime', 'Log', 'Page', 'Network']) await send(`${domain}.enable`);
-  const evaluate = async (expression: string): Promise<unknown> => {
-    const options = { expression, awaitPromise: true, returnByValue: true };
-    return (await send<{ readonly result?: { readonly value?: unknown } }>('Runtime.evaluate', options)).result?.value;
-  };
-  const until = async (expression: string): Promise<void> => {
-    const deadline = Date.now() + waitMaxMs;
-    const inNextFrame = `new Promise(requestAnimationFrame).then(() => Boolean(${expression}))`;
-    while ((await evaluate(inNextFrame)) !== true) {
-      if (Date.now() > deadline) throw new Error(`waited in vain for ${expression}; problems: ${problems.join('\n')}`);
-    }
-  };
-  return {
-    problems,
-    requests,
-    send,
-    evaluate,
-    until,
-    async open(file, hash = '') {
-      await send('Page.navigate', { url: 'about:blank' });
-      await send('Page.navigate', { url: `file://${file}${hash}` });
-      await until("document.documentElement.dataset['openedMs'] !== undefined");
-    },
-    async press(key) {
-      const event = { key, ...(key.length === 1 ? { text: key } : {}) };
-      await send('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
-      await send('Input.dispatchKeyEvent', { type: 'keyUp', ...event });
-    },
-    async click(expression) {
-      const middle = await evaluate(`(({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 }))(
-        ${expression}.getBoundingClientRect())`);
-      if (middle === undefined) throw new Error(`there is nothing to click at ${expression}`);
-      for (const type of ['mousePressed', 'mouseReleased'])
-        await send('Input.dispatchMouseEvent', { type, ...(middle as object), button: 'left', clickCount: 1 });
-    },
-    async setWindow({ width, height, isDark }) {
-      await send('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: width < 600 });
-      const features = [{ name: 'prefers-color-scheme', value: isDark ? 'dark' : 'light' }];
-      await send('Emulation.setEmulatedMedia', { features });
-    },
-    async close() {
-      socket.close();
-      child.kill();
-      await exit;
-      rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
-    },
-  };
+  await tab.emulateMedia({ colorScheme: isDark ? 'dark' : 'light' });
+}
+
+/** Loads the file afresh, also if only the hash differs from the open one's. */
+export async function load(tab: Page, file: string, hash = ''): Promise<void> {
+  await tab.goto('about:blank');
+  await tab.goto(`file://${file}${hash}`);
+}
+
+/** Waits until the expression is true. `waitForFunction` needs `eval`, which the pages' security policy forbids. */
+export async function waitFor(tab: Page, expression: string): Promise<void> {
+  const inNextFrame = `new Promise(requestAnimationFrame).then(() => Boolean(${expression}))`;
+  await expect
+    .poll(() => tab.evaluate(inNextFrame), { interval: 0, timeout: deadlineMs, message: expression })
+    .toBe(true);
 }

@@ -3,9 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import axe from 'axe-core';
+import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start } from '../cli/program.js';
-import { type Browser, chromiumPath, startChromium } from './chromium.js';
+import { type Chromium, chromiumPath, load, setWindow, startChromium, waitFor } from './chromium.js';
 import { lacksUnless } from '../needs.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-page-'));
@@ -27,111 +28,133 @@ const heightOf = (id: string): string => `document.getElementById('${id}').offse
 const wide = { width: 1280, height: 800, isDark: false };
 
 describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('in Chromium', () => {
-  let browser: Browser;
+  let chromium: Chromium;
+  let tab: Page;
   beforeAll(async () => {
-    browser = await startChromium(chromiumPath ?? '');
+    chromium = await startChromium(chromiumPath ?? '');
+    tab = chromium.tab;
   });
-  afterAll(() => browser.close());
-  const shown = (id: string): Promise<unknown> => browser.evaluate(textOf(id));
+  afterAll(() => chromium.browser.close());
+  const shown = (id: string): Promise<unknown> => tab.evaluate(textOf(id));
+  async function open(page: string, hash = ''): Promise<void> {
+    await load(tab, page, hash);
+    await waitFor(tab, "document.documentElement.dataset['openedMs'] !== undefined");
+  }
+  /** Clicks on the middle of the element that the expression finds. */
+  async function click(expression: string): Promise<void> {
+    const box = await (await tab.evaluateHandle(expression)).asElement()?.boundingBox();
+    if (!box) throw new Error(`there is nothing to click at ${expression}`);
+    await tab.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
+  }
   async function openRun2(hash: string): Promise<void> {
     if (!existsSync(file('picture.html'))) {
       await run('sim', 'run2', '--record', file('picture.ndjson'));
       await run('export', file('picture.ndjson'), '--as', 'html', '--out', file('picture.html'));
     }
-    await browser.setWindow(wide);
-    await browser.open(file('picture.html'), hash);
-    await browser.until(`location.hash === '${hash}' && ${textOf('actions')} !== ''`);
+    await setWindow(chromium, wide);
+    await open(file('picture.html'), hash);
+    await waitFor(tab, `location.hash === '${hash}' && ${textOf('actions')} !== ''`);
   }
+
+  test('an exception and a blocked request count as problems', async () => {
+    const policy = `<meta http-equiv="Content-Security-Policy" content="img-src 'none'">`;
+    writeFileSync(file('faulty.html'), `${policy}<script>throw new Error('broken')</script><img src="blocked.png">`);
+    await load(tab, file('faulty.html'));
+    expect(chromium.problems.splice(0)).toEqual(
+      expect.arrayContaining([expect.stringContaining('Error: broken'), expect.stringContaining('blocked.png')]),
+    );
+  });
 
   test('a simulated run can be branched by its URL and browsed with keys', async () => {
     await run('sim', 'run2', '--record', file('run2.ndjson'));
     await run('export', file('run2.ndjson'), '--as', 'html', '--out', file('run2.html'));
-    await browser.open(file('run2.html'), '#event-187,kill-p2');
-    await browser.until(`${textOf('sentence')} === 'p2 is killed (SIGKILL).'`);
-    await browser.press('G');
-    expect(await browser.evaluate(textOf('verdict'))).toBe('✓ Safety holds');
-    expect(await browser.evaluate(textOf('outcome'))).toContain('DECIDED 57');
-    await browser.until('/^#event-187,kill-p2,event-[0-9]+$/.test(location.hash)');
-    await browser.press('y');
-    await browser.until(
+    await open(file('run2.html'), '#event-187,kill-p2');
+    await waitFor(tab, `${textOf('sentence')} === 'p2 is killed (SIGKILL).'`);
+    await tab.keyboard.press('G');
+    expect(await tab.evaluate(textOf('verdict'))).toBe('✓ Safety holds');
+    expect(await tab.evaluate(textOf('outcome'))).toContain('DECIDED 57');
+    await waitFor(tab, '/^#event-187,kill-p2,event-[0-9]+$/.test(location.hash)');
+    await tab.keyboard.press('y');
+    await waitFor(
+      tab,
       `/57 was chosen in decree 0 .*? had accepted it in ballot 1[.]p2/.test(${textOf('certificate')})`,
     );
-    await browser.evaluate("document.querySelector('#certificate [data-who=a4]').click()");
-    expect(await browser.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 57 in ballot 1\.p2/);
-    expect(browser.problems).toEqual([]);
+    await tab.evaluate("document.querySelector('#certificate [data-who=a4]').click()");
+    expect(await tab.evaluate(textOf('sentence'))).toMatch(/^a4 accepts 57 in ballot 1\.p2/);
+    expect(chromium.problems).toEqual([]);
   });
 
   test('a click selects a card, and the actions apply to it', async () => {
     await openRun2('#event-187');
-    await browser.click(drawn(' a4 '));
-    await browser.press('>');
+    await click(drawn(' a4 '));
+    await tab.keyboard.press('>');
     expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
-    await browser.press('X');
-    await browser.until(`${textOf('sentence')} === 'a4 is killed (SIGKILL).'`);
-    expect(browser.problems).toEqual([]);
+    await tab.keyboard.press('X');
+    await waitFor(tab, `${textOf('sentence')} === 'a4 is killed (SIGKILL).'`);
+    expect(chromium.problems).toEqual([]);
   });
 
   test('a message is selected by a click or by keys, and can be followed or lost', async () => {
     await openRun2('#event-187');
-    await browser.click(drawn('p2 accept 57'));
+    await click(drawn('p2 accept 57'));
     const clicked = await shown('chosen');
     expect(clicked).toMatch(/^Selected: p2 to a\d: accept 1\.p2 = 57\.$/);
-    for (const key of ['Escape', 'f', 'f']) await browser.press(key);
+    for (const key of ['Escape', 'f', 'f']) await tab.keyboard.press(key);
     expect(await shown('chosen')).toBe('Selected: p2 to a4: accept 1.p2 = 57.');
-    await browser.press('>');
+    await tab.keyboard.press('>');
     expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
     await openRun2('#event-187');
-    for (const key of 'fx') await browser.press(key);
-    await browser.until(`${drawn('✕')} && ${textOf('branches')}.includes("With p2's message to a3 lost")`);
-    await browser.until("location.hash.includes('drop')");
-    const address = String(await browser.evaluate('location.hash'));
+    for (const key of 'fx') await tab.keyboard.press(key);
+    await waitFor(tab, `${drawn('✕')} && ${textOf('branches')}.includes("With p2's message to a3 lost")`);
+    await waitFor(tab, "location.hash.includes('drop')");
+    const address = String(await tab.evaluate('location.hash'));
     expect(address).toMatch(/^#event-187,drop-a3-[\d.]+$/);
-    await browser.open(file('picture.html'), address);
-    await browser.until(drawn('✕'));
-    expect(browser.problems).toEqual([]);
+    await open(file('picture.html'), address);
+    await waitFor(tab, drawn('✕'));
+    expect(chromium.problems).toEqual([]);
   });
 
   test('the picture moves in a replay, and nothing below it jumps', async () => {
     await openRun2('#event-187');
-    const height = await browser.evaluate(heightOf('diagram'));
+    const height = await tab.evaluate(heightOf('diagram'));
     expect(await shown('play')).toBe('Play m');
-    await browser.press('m');
-    await browser.until(isMoving);
+    await tab.keyboard.press('m');
+    await waitFor(tab, isMoving);
     expect(await shown('play')).toBe('Pause m');
-    await browser.until(`!${textOf('when')}.includes('event 187 ') && ${drawn('accepted 57')}`);
-    for (const key of 'mG') await browser.press(key);
-    await browser.until(`!${isMoving}`);
-    expect(await browser.evaluate(heightOf('diagram'))).toBe(height);
-    await browser.press('t');
-    expect(await browser.evaluate(heightOf('cells'))).toBe(0);
-    expect(await browser.evaluate(heightOf('table'))).toBeGreaterThan(100);
+    await waitFor(tab, `!${textOf('when')}.includes('event 187 ') && ${drawn('accepted 57')}`);
+    for (const key of 'mG') await tab.keyboard.press(key);
+    await waitFor(tab, `!${isMoving}`);
+    expect(await tab.evaluate(heightOf('diagram'))).toBe(height);
+    await tab.keyboard.press('t');
+    expect(await tab.evaluate(heightOf('cells'))).toBe(0);
+    expect(await tab.evaluate(heightOf('table'))).toBeGreaterThan(100);
   });
 
   test('however many arrows are in sight, those around the selected event are drawn', async () => {
     await openRun2('#event-197');
-    await browser.setWindow({ ...wide, height: 1400 });
-    for (const key of 't.') await browser.press(key);
+    await setWindow(chromium, { ...wide, height: 1400 });
+    for (const key of 't.') await tab.keyboard.press(key);
     expect(await shown('sentence')).toMatch(/^57 is CHOSEN/);
-    await browser.until(`${textOf('undrawn')}.includes('more arrows')`);
-    expect(await browser.evaluate("document.querySelectorAll('#diagram g.phase-2').length")).toBeGreaterThan(10);
-    await browser.setWindow(wide);
+    await waitFor(tab, `${textOf('undrawn')}.includes('more arrows')`);
+    expect(await tab.evaluate("document.querySelectorAll('#diagram g.phase-2').length")).toBeGreaterThan(10);
+    await setWindow(chromium, wide);
   });
 
   test('the verdict is green only once the run is judged', async () => {
     await openRun2('#event-187');
     const colour = "getComputedStyle(document.getElementById('verdict')).backgroundColor";
-    const green = await browser.evaluate(colour);
+    const green = await tab.evaluate(colour);
     const page = readFileSync(file('picture.html'), 'utf8');
     const neverLoads = "<script>document.documentElement.dataset.openedMs = '0'</script>";
     writeFileSync(
       file('loading.html'),
       page.replace(/<script>.*<\/script>/s, neverLoads).replace(/<meta http-equiv.*/, ''),
     );
-    await browser.open(file('loading.html'));
+    await open(file('loading.html'));
     expect(await shown('verdict')).toBe('Loading…');
-    expect(await browser.evaluate(colour)).not.toBe(green);
+    expect(await tab.evaluate(colour)).not.toBe(green);
     writeFileSync(file('damaged.html'), page.replace('id="data">H4sI', 'id="data">AAAA'));
-    await browser.open(file('damaged.html'));
+    await open(file('damaged.html'));
     expect(await shown('verdict')).toBe('? Unknown');
     expect(await shown('cause')).toMatch(/^This page cannot be opened/);
   });
@@ -155,35 +178,34 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     );
     await start(['sim', file('disks.yaml'), '--record', file('disks.ndjson')]).exit;
     await run('export', file('disks.ndjson'), '--as', 'html', '--out', file('disks.html'));
-    await browser.open(file('disks.html'));
-    expect(await browser.evaluate('document.body.innerText')).toMatch(/more disks were lost.*This run violates/s);
+    await open(file('disks.html'));
+    expect(await tab.evaluate('document.body.innerText')).toMatch(/more disks were lost.*This run violates/s);
   });
 
   test('in the playground, a click selects a friend or a message, and the keys act on it', async () => {
     await run('play', 'case-1', '--as', 'html', '--out', file('clicks.html'));
-    await browser.open(file('clicks.html'), '#step-7');
-    await browser.click(drawn('Cal promise'));
-    await browser.press('d');
+    await open(file('clicks.html'), '#step-7');
+    await click(drawn('Cal promise'));
+    await tab.keyboard.press('d');
     expect(await shown('when')).toContain('from Cal');
-    await browser.until(`!${isMoving}`);
-    expect(await browser.evaluate(`[${drawn('Cal promise')}, ${drawn('Ben promise')}].map(Boolean)`)).toEqual([
+    await waitFor(tab, `!${isMoving}`);
+    expect(await tab.evaluate(`[${drawn('Cal promise')}, ${drawn('Ben promise')}].map(Boolean)`)).toEqual([
       false,
       true,
     ]);
-    await browser.click(drawn(' Dan '));
-    await browser.press('X');
+    await click(drawn(' Dan '));
+    await tab.keyboard.press('X');
     expect(await shown('when')).toContain('Dan');
-    await browser.until(drawn('down'));
-    await browser.press('*');
+    await waitFor(tab, drawn('down'));
+    await tab.keyboard.press('*');
     expect(await shown('when')).toContain('duplicated');
-    expect(browser.problems).toEqual([]);
+    expect(chromium.problems).toEqual([]);
   });
 
   test.each([false, true])('every look but that of frames has a contrast of 4.5 (dark: %s)', async (isDark) => {
     await openRun2('#event-187');
-    await browser.setWindow({ ...wide, isDark });
-    const contrasts =
-      await browser.evaluate(`['', 'dim', 'good', 'voted', 'warn', 'bad', 'accent', 'faint'].map((look) => {
+    await setWindow(chromium, { ...wide, isDark });
+    const contrasts = await tab.evaluate(`['', 'dim', 'good', 'voted', 'warn', 'bad', 'accent', 'faint'].map((look) => {
       const sample = document.getElementById('cells').appendChild(document.createElement('span'));
       sample.className = look;
       const colours = [getComputedStyle(sample).color, getComputedStyle(document.body).backgroundColor];
@@ -202,10 +224,10 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       await run('sim', name, '--record', file('legend.ndjson'));
       const page = file(`legend-${path.basename(name)}.html`);
       await run('export', file('legend.ndjson'), '--as', 'html', '--out', page);
-      await browser.open(page);
-      expect(await browser.evaluate(`${legend}.includes('promise')`)).toBe(name === 'run2');
+      await open(page);
+      expect(await tab.evaluate(`${legend}.includes('promise')`)).toBe(name === 'run2');
     }
-    expect(browser.problems).toEqual([]);
+    expect(chromium.problems).toEqual([]);
   });
 
   test("a client's request spans the columns before its decision", async () => {
@@ -217,10 +239,10 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       '--out',
       file('run.html'),
     );
-    await browser.open(file('run.html'));
-    await browser.press('G');
+    await open(file('run.html'));
+    await tab.keyboard.press('G');
     const cells = "[...document.querySelectorAll('#nodes tbody tr:last-child td')]";
-    expect(await browser.evaluate(`${cells}.map((cell) => cell.colSpan + ' ' + cell.textContent)`)).toEqual([
+    expect(await tab.evaluate(`${cells}.map((cell) => cell.colSpan + ' ' + cell.textContent)`)).toEqual([
       '4 wants "210" to be chosen',
       '1 210',
     ]);
@@ -239,42 +261,42 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       .replaceAll('"value":"210"', `"value":${JSON.stringify(hostile)}`);
     writeFileSync(file('hostile.ndjson'), lines);
     await run('export', file('hostile.ndjson'), '--as', 'html', '--out', file('hostile.html'));
-    await browser.open(file('hostile.html'));
-    await browser.press('G');
-    expect(await browser.evaluate(textOf('title'))).toBe(hostile.replace('\u202e', '\\u202e'));
-    const shown = await browser.evaluate(
+    await open(file('hostile.html'));
+    await tab.keyboard.press('G');
+    expect(await tab.evaluate(textOf('title'))).toBe(hostile.replace('\u202e', '\\u202e'));
+    const shown = await tab.evaluate(
       "document.title + document.querySelector('main').outerHTML + document.body.innerText",
     );
     expect(shown).not.toContain('\u202e');
-    expect(await browser.evaluate(`Boolean(${drawn('</script>')})`)).toBe(true);
-    expect(await browser.evaluate("document.querySelectorAll('img, #title b').length")).toBe(0);
-    expect(browser.problems).toEqual([]);
+    expect(await tab.evaluate(`Boolean(${drawn('</script>')})`)).toBe(true);
+    expect(await tab.evaluate("document.querySelectorAll('img, #title b').length")).toBe(0);
+    expect(chromium.problems).toEqual([]);
   });
 
   test('a game from given votes opens at that state, with the answer', async () => {
     await run('play', '--votes', '(4,v) (1,w) (3,w)', '--as', 'html', '--out', file('votes.html'));
-    await browser.open(file('votes.html'));
-    await browser.until(`${textOf('teaches')}.includes('Paxos can reach this state')`);
+    await open(file('votes.html'));
+    await waitFor(tab, `${textOf('teaches')}.includes('Paxos can reach this state')`);
     expect(await shown('title')).toBe('Can Paxos reach the votes (4,v) (1,w) (3,w)?');
-    await browser.press('u');
+    await tab.keyboard.press('u');
     expect(await shown('controls')).toContain('next:');
-    expect(browser.problems).toEqual([]);
+    expect(chromium.problems).toEqual([]);
   });
 
   test.each(['Enter', ' '])('%j plays the scenario case-1 until a film is chosen', async (key) => {
     await run('play', 'case-1', '--as', 'html', '--out', file('play.html'));
-    await browser.open(file('play.html'));
-    await browser.until(`${textOf('controls')}.includes('next: Amy submits')`);
-    for (let step = 0; step < 100 && (await browser.evaluate(`${textOf('controls')}.includes('next:')`)); step++)
-      await browser.press(key);
-    expect(await browser.evaluate(textOf('outcome'))).toMatch(/CHOSEN|DECIDED/);
-    expect(browser.problems).toEqual([]);
+    await open(file('play.html'));
+    await waitFor(tab, `${textOf('controls')}.includes('next: Amy submits')`);
+    for (let step = 0; step < 100 && (await tab.evaluate(`${textOf('controls')}.includes('next:')`)); step++)
+      await tab.keyboard.press(key);
+    expect(await tab.evaluate(textOf('outcome'))).toMatch(/CHOSEN|DECIDED/);
+    expect(chromium.problems).toEqual([]);
   });
 
   const findings = async (): Promise<unknown> => {
-    await browser.evaluate(axe.source);
+    await tab.evaluate(axe.source);
     const rules = "{ 'label-content-name-mismatch': { enabled: true }, 'target-size': { enabled: true } }";
-    return browser.evaluate(`axe.run({ rules: ${rules} }).then(({ violations }) =>
+    return tab.evaluate(`axe.run({ rules: ${rules} }).then(({ violations }) =>
         violations.map(({ id, nodes }) => id + ' ' + nodes[0].target))`);
   };
 
@@ -289,31 +311,31 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     writeFileSync(file('demo.yaml'), JSON.stringify({ title: 'Demo', teaches: 'A lesson.', ...cluster, captions }));
     await run('sim', file('demo.yaml'), '--record', file('demo.ndjson'));
     await run('export', file('demo.ndjson'), '--as', 'html', '--out', file('demo.html'));
-    await browser.setWindow(wide);
-    await browser.open(file('demo.html'));
-    await browser.until(`${textOf('actions')} !== ''`);
-    await browser.click("document.querySelector('[data-key=n]')");
+    await setWindow(chromium, wide);
+    await open(file('demo.html'));
+    await waitFor(tab, `${textOf('actions')} !== ''`);
+    await click("document.querySelector('[data-key=n]')");
     const shared = `1/3 ${markup}2/3 Promised.`;
     expect(await shown('caption')).toBe(shared);
     const sizeOf = (selector: string) => `parseFloat(getComputedStyle(document.querySelector('${selector}')).fontSize)`;
-    await browser.until(`${sizeOf('#caption p')} > Math.max(${sizeOf('#sentence')}, ${sizeOf('h1')})`);
+    await waitFor(tab, `${sizeOf('#caption p')} > Math.max(${sizeOf('#sentence')}, ${sizeOf('h1')})`);
     expect(await findings()).toEqual([]);
-    for (const key of 'n,') await browser.press(key);
+    for (const key of 'n,') await tab.keyboard.press(key);
     expect(await shown('caption')).toBe('');
-    await browser.press('m');
+    await tab.keyboard.press('m');
     expect([await shown('caption'), await shown('play')]).toEqual(['3/3 Chosen.No caption follows.', 'Play m']);
     // A duplicated message leaves no fault in the trace, and tea is still chosen.
-    for (const key of 'Nf*') await browser.press(key);
-    await browser.until(`${textOf('caption')}.startsWith('Your change hides')`);
-    for (const key of 'GN') await browser.press(key);
+    for (const key of 'Nf*') await tab.keyboard.press(key);
+    await waitFor(tab, `${textOf('caption')}.startsWith('Your change hides')`);
+    for (const key of 'GN') await tab.keyboard.press(key);
     expect(await shown('caption')).toContain(shared);
-    for (const key of 'Vn') await browser.press(key);
+    for (const key of 'Vn') await tab.keyboard.press(key);
     expect(await shown('caption')).toContain('3/3');
-    await browser.setWindow({ ...wide, width: 375 });
-    await browser.until("document.querySelector('main > #captions')");
-    await browser.setWindow(wide);
-    await browser.until("document.querySelector('#moment > #captions')");
-    expect(browser.problems).toEqual([]);
+    await setWindow(chromium, { ...wide, width: 375 });
+    await waitFor(tab, "document.querySelector('main > #captions')");
+    await setWindow(chromium, wide);
+    await waitFor(tab, "document.querySelector('#moment > #captions')");
+    expect(chromium.problems).toEqual([]);
   });
 
   const isInSight = (id: string): string => `(({ top }) => top >= 0 && top + 20 < innerHeight)(
@@ -325,11 +347,11 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     { width: 375, height: 720, isDark: false },
     { width: 375, height: 720, isDark: true },
   ])('in a window of $width pixels (dark: $isDark)', (window) => {
-    beforeAll(() => browser.setWindow(window));
+    beforeAll(() => setWindow(chromium, window));
     const named = (name: string): string => file(`${window.width}-${window.isDark}-${name}`);
     /** A phone shows the table. Beside the picture, the table is there for screen readers only. */
     async function expectPictureOrTable(): Promise<void> {
-      const sizes = await browser.evaluate(
+      const sizes = await tab.evaluate(
         `[${heightOf('cells')} > 100, ${heightOf('table')} > 100, ${heightOf('nodes')} > 100]`,
       );
       expect(sizes).toEqual([window.width > 600, window.width < 600, true]);
@@ -338,38 +360,38 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     test('the page of a run shows what a key opens, has no two buttons alike, and passes axe', async () => {
       await run('sim', 'run2', '--set', 'loss=25%', '--record', named('loss.ndjson'));
       await run('export', named('loss.ndjson'), '--as', 'html', '--out', named('loss.html'));
-      await browser.open(named('loss.html'));
+      await open(named('loss.html'));
       await expectPictureOrTable();
-      for (const key of 'Gy') await browser.press(key);
-      await browser.until(`${textOf('certificate')}.includes('was chosen') && ${isInSight('certificate')}`);
-      const labels = await browser.evaluate("[...document.querySelectorAll('footer button')].map((b) => b.innerText)");
+      for (const key of 'Gy') await tab.keyboard.press(key);
+      await waitFor(tab, `${textOf('certificate')}.includes('was chosen') && ${isInSight('certificate')}`);
+      const labels = await tab.evaluate("[...document.querySelectorAll('footer button')].map((b) => b.innerText)");
       expect(new Set(labels as string[]).size).toBe(6);
-      expect(await browser.evaluate('document.documentElement.scrollWidth')).toBe(window.width);
-      await browser.evaluate("scrollTo(0, 1e6); document.getElementById('diagram').scrollTop = 0");
-      await browser.until("document.getElementById('row-0') !== null");
-      await browser.evaluate("document.getElementById('reading').open = true");
+      expect(await tab.evaluate('document.documentElement.scrollWidth')).toBe(window.width);
+      await tab.evaluate("scrollTo(0, 1e6); document.getElementById('diagram').scrollTop = 0");
+      await waitFor(tab, "document.getElementById('row-0') !== null");
+      await tab.evaluate("document.getElementById('reading').open = true");
       expect(await findings()).toEqual([]);
-      await browser.press('?');
+      await tab.keyboard.press('?');
       expect(await findings()).toEqual([]);
-      await browser.evaluate("document.getElementById('help').append(document.createElement('button'))");
+      await tab.evaluate("document.getElementById('help').append(document.createElement('button'))");
       expect(await findings()).toEqual([expect.stringContaining('button-name')]);
     });
 
     test('the playground passes axe', async () => {
       await run('play', 'case-1', '--as', 'html', '--out', named('play.html'));
-      await browser.open(named('play.html'), '#step-7');
+      await open(named('play.html'), '#step-7');
       await expectPictureOrTable();
-      await browser.evaluate('scrollTo(0, 1e6)');
+      await tab.evaluate('scrollTo(0, 1e6)');
       expect(await findings()).toEqual([]);
     });
 
     test("a handout's page shows the text of the step, leads to the next one, and passes axe", async () => {
       await run('lecture', 'disk', '--handout', named('handout'));
-      await browser.open(named('handout/run-1.html'));
-      expect(await browser.evaluate(isInSight('lecture'))).toBe(true);
-      await browser.evaluate("document.querySelector('#lecture a:last-child').click()");
-      await browser.until(`${textOf('lecture')}.startsWith('Step 2 of')`);
-      await browser.evaluate('scrollTo(0, 1e6)');
+      await open(named('handout/run-1.html'));
+      expect(await tab.evaluate(isInSight('lecture'))).toBe(true);
+      await tab.evaluate("document.querySelector('#lecture a:last-child').click()");
+      await waitFor(tab, `${textOf('lecture')}.startsWith('Step 2 of')`);
+      await tab.evaluate('scrollTo(0, 1e6)');
       expect(await findings()).toEqual([]);
     });
   });

@@ -3,9 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
+import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { lacksUnless } from '../needs.js';
-import { type Browser, chromiumPath, startChromium } from '../page/chromium.js';
+import { type Chromium, chromiumPath, load, setWindow, startChromium, waitFor } from '../page/chromium.js';
 import { WebPage } from './web-page.js';
 
 const homeText = 'Simulate a Paxos cluster';
@@ -19,26 +20,27 @@ const devices = {
 
 describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('in Chromium', () => {
   let folder: string;
-  let browser: Browser;
+  let chromium: Chromium;
+  let tab: Page;
   let page: WebPage;
   beforeAll(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-web-'));
-    browser = await startChromium(chromiumPath ?? '');
-    page = new WebPage(browser, path.join(folder, 'paxos-tui.html'));
+    chromium = await startChromium(chromiumPath ?? '');
+    tab = chromium.tab;
+    page = new WebPage(chromium, path.join(folder, 'paxos-tui.html'));
     await execa(process.execPath, ['src/web/build.mjs', page.file]);
-    await browser.send('Emulation.setFocusEmulationEnabled', { enabled: true });
   });
   afterAll(async () => {
-    await browser.close();
+    await chromium.browser.close();
     rmSync(folder, { recursive: true, force: true });
   });
-  afterEach(() => expect(browser.problems).toEqual([]));
+  afterEach(() => expect(chromium.problems).toEqual([]));
 
   async function use(device: keyof typeof devices): Promise<void> {
     const { isTouched, ...size } = devices[device];
     page.isTouched = isTouched;
-    await browser.setWindow({ ...size, isDark: true });
-    await browser.send('Emulation.setTouchEmulationEnabled', { enabled: isTouched });
+    await setWindow(chromium, { ...size, isDark: true });
+    await chromium.devTools.send('Emulation.setTouchEmulationEnabled', { enabled: isTouched });
   }
 
   const run3 = { preset: 'run3', node: 'a1', value: 'tea', logged: /learns.*"tea"/ };
@@ -102,7 +104,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await page.load('', homeText);
     for (const device of ['phone', 'turned phone', 'tablet', 'small window'] as const) {
       await use(device);
-      await browser.until(`document.body.innerText.includes('Turn your phone') === ${device === 'phone'}`);
+      await waitFor(tab, `document.body.innerText.includes('Turn your phone') === ${device === 'phone'}`);
     }
   });
 
@@ -133,12 +135,12 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   test('a drag selects text only with Shift, as the page says', async () => {
     await use('laptop');
     await page.load('', homeText);
-    expect(await browser.evaluate("document.querySelector('footer').innerText")).toMatch(/(Shift|Option)-drag selects/);
+    expect(await tab.evaluate("document.querySelector('footer').innerText")).toMatch(/(Shift|Option)-drag selects/);
     const places = [await page.placeOf('Simulate'), await page.placeOf('break it')];
     await page.drag(places);
-    expect(await browser.evaluate('terminal.getSelection()')).toBe('');
+    expect(await tab.evaluate('terminal.getSelection()')).toBe('');
     await page.drag(places, { selects: true });
-    expect(await browser.evaluate('terminal.getSelection()')).toContain('a Paxos cluster');
+    expect(await tab.evaluate('terminal.getSelection()')).toContain('a Paxos cluster');
   });
 
   test('a swipe scrolls, and only the button asks for a keyboard', async () => {
@@ -147,11 +149,11 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     const inputMode = 'document.activeElement === terminal.textarea && terminal.textarea.inputMode';
     await page.click('? help');
     await page.see('What you see');
-    expect(await browser.evaluate(inputMode)).toBe('none');
-    const button = await browser.evaluate("document.getElementById('keyboard').getBoundingClientRect().toJSON()");
+    expect(await tab.evaluate(inputMode)).toBe('none');
+    const button = await tab.evaluate("document.getElementById('keyboard').getBoundingClientRect().toJSON()");
     const { x, y } = button as { readonly x: number; readonly y: number };
     await page.drag([{ x: x + 10, y: y + 10 }]);
-    await browser.until(`${inputMode} === 'text'`);
+    await waitFor(tab, `${inputMode} === 'text'`);
     await page.drag([900, 700, 500, 300].map((y) => ({ x: 400, y })));
     await page.see(/ \d\d+ to \d+ of /);
   });
@@ -163,33 +165,35 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       notes,
       '<!doctype html><body style="height:9000px"><iframe width="1000" height="600" style="position:sticky;top:0">',
     );
-    await browser.send('Page.navigate', { url: `file://${notes}` });
-    await browser.until('frames.length === 1');
+    await load(tab, notes);
+    await waitFor(tab, 'frames.length === 1');
     // Unlike a second file, this gives the frame the origin of the outer page, so the test can look inside.
-    await browser.evaluate(
+    await tab.evaluate(
       `void (document.querySelector('iframe').srcdoc = ${JSON.stringify(readFileSync(page.file, 'utf8'))})`,
     );
-    await browser.until('(globalThis.terminal = frames[0].terminal)');
+    await waitFor(tab, '(globalThis.terminal = frames[0].terminal)');
     await page.see('› run3');
     const inside = { x: 200, y: 400 };
-    const turnWheel = () =>
-      browser.send('Input.dispatchMouseEvent', { type: 'mouseWheel', ...inside, deltaX: 0, deltaY: 100 });
+    const turnWheel = async (): Promise<void> => {
+      await tab.mouse.move(inside.x, inside.y);
+      await tab.mouse.wheel(0, 100);
+    };
     await turnWheel();
-    await browser.until('scrollY === 100');
-    expect(await browser.evaluate('document.activeElement.tagName')).toBe('BODY');
+    await waitFor(tab, 'scrollY === 100');
+    expect(await tab.evaluate('document.activeElement.tagName')).toBe('BODY');
 
     await page.drag([inside]);
     await turnWheel();
     await page.see('› multicast');
     await page.press('ArrowDown');
     await page.see('› replicas');
-    expect(await browser.evaluate('scrollY')).toBe(100);
+    expect(await tab.evaluate('scrollY')).toBe(100);
 
     await page.drag([{ x: 1200, y: 400 }]);
     await turnWheel();
-    await browser.until('scrollY === 200');
+    await waitFor(tab, 'scrollY === 200');
     await page.press('PageDown');
-    await browser.until('scrollY > 500');
+    await waitFor(tab, 'scrollY > 500');
     expect(await page.screen()).toContain('› replicas');
   });
 });

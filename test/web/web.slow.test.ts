@@ -1,17 +1,17 @@
 /** The dashboard's web page, built and opened in a headless Chromium. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { build } from 'esbuild';
 import { execa } from 'execa';
+import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { commandVerbs } from '../../src/tui/keys/command-line.js';
 import { withoutNode } from '../../src/web/node/stand-ins.mjs';
 import { start } from '../cli/program.js';
 import { lacksUnless } from '../needs.js';
-import { type Browser, chromiumPath, startChromium } from '../page/chromium.js';
+import { type Chromium, chromiumPath, setWindow, startChromium } from '../page/chromium.js';
 import { openProgram } from '../terminal/terminal.js';
-import { until } from '../waiting.js';
 import { WebPage } from './web-page.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-web-'));
@@ -37,28 +37,31 @@ test.each([
 });
 
 describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('in Chromium', () => {
-  let browser: Browser;
+  let chromium: Chromium;
+  let tab: Page;
   let page: WebPage;
+  const requests: string[] = [];
   beforeAll(async () => {
-    browser = await startChromium(chromiumPath ?? '');
-    page = new WebPage(browser, pageFile);
-    await browser.setWindow({ width: 1366, height: 768, isDark: true });
-    await browser.send('Emulation.setFocusEmulationEnabled', { enabled: true });
-    await browser.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
-    await browser.send('Browser.grantPermissions', { permissions: ['clipboardReadWrite', 'clipboardSanitizedWrite'] });
+    chromium = await startChromium(chromiumPath ?? '');
+    tab = chromium.tab;
+    page = new WebPage(chromium, pageFile);
+    await setWindow(chromium, { width: 1366, height: 768, isDark: true });
+    tab.on('request', (request) => requests.push(request.url()));
     await page.load('', homeText);
   });
-  afterAll(() => browser.close());
+  afterAll(() => chromium.browser.close());
   afterEach(() => {
-    expect(browser.problems).toEqual([]);
-    expect(browser.requests.filter((url) => url !== `file://${pageFile}` && !url.startsWith('data:'))).toEqual([]);
+    expect(chromium.problems).toEqual([]);
+    expect(requests).toContain(`file://${pageFile}`);
+    expect(requests.filter((url) => url !== `file://${pageFile}` && !url.startsWith('data:'))).toEqual([]);
   });
 
   async function download(command: string, name: string): Promise<string> {
     const file = path.join(folder, name);
-    await page.enter(':', `${command} ${name}`);
+    const [download] = await Promise.all([tab.waitForEvent('download'), page.enter(':', `${command} ${name}`)]);
     await page.see(`to your downloads as ${name}`);
-    await until(() => existsSync(file) && statSync(file).size > 0, { wanted: name, seen: () => readdirSync(folder) });
+    expect(download.suggestedFilename()).toBe(name);
+    await download.saveAs(file);
     return file;
   }
 
@@ -172,30 +175,30 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     const notices = await page.notices();
     expect(notices).toContain(sentence);
     expect(notices).toMatch(/^[^\n\u001b]+\n$/);
-    expect(await browser.evaluate("document.getElementById('made')")).toBeNull();
+    expect(await tab.evaluate("document.getElementById('made')")).toBeNull();
   });
 
   test('a new address opens without a reload, and q or Enter leads home', async () => {
     await page.load('#lecture', 'Press Enter or click here for the home screen.');
     await page.press('Enter');
     await page.see(homeText);
-    await browser.evaluate("location.hash = '#run3'");
+    await tab.evaluate("location.hash = '#run3'");
     await page.see('run3 · simulation');
-    await browser.evaluate("location.hash = '#tour 2'");
+    await tab.evaluate("location.hash = '#tour 2'");
     await page.see('Tour 2 of');
     await page.press('q');
     await page.see(homeText);
-    expect(await browser.evaluate('location.hash')).toBe('');
+    expect(await tab.evaluate('location.hash')).toBe('');
   });
 
   test('nothing is offered that needs processes or files', async () => {
     const home = await page.open('', 'Enter starts 9 nodes and clients');
     expect(home).not.toMatch(/npx|process|ecordings|Protocols like your own/);
-    expect(await browser.evaluate('document.body.innerText')).not.toContain('npx');
+    expect(await tab.evaluate('document.body.innerText')).not.toContain('npx');
     await page.press('o');
     expect(await page.see('Start run3')).not.toContain('real processes');
     await page.press('?');
-    await browser.send('Input.insertText', { text: 'browser' });
+    await tab.keyboard.insertText('browser');
     await page.see('leave the terminal');
   });
 
@@ -244,7 +247,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await page.open('#replicas --pace fast', 'DECIDED');
     await page.press(':');
     for (const [index, command] of commandsInRun.entries()) {
-      await page.enter('ctrl-u', command);
+      await page.enter('Control+u', command);
       // If the command is refused, its prompt stays open, and this word is only appended to it.
       await page.enter(':', `unknown${index}`);
       await page.see(`"unknown${index}" is not a command`);
@@ -290,14 +293,14 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await page.see(`DECIDED ${value}`);
     await download('save preset', 'calm.yaml');
     expect(await page.see('is now a link')).toContain(`DECIDED ${value}`);
-    const link = String(await browser.evaluate('location.hash'));
+    const link = String(await tab.evaluate('location.hash'));
     expect(link).toMatch(/^#[\w%.,:=-]+$/);
     expect(await page.load(link, `DECIDED ${value}`)).toMatch(/seed 5[\s\S]*a5.*killed/);
 
     await page.enter('p', 'чай');
     await page.see('DECIDED чай');
     await download('save preset', 'longer.yaml');
-    const screen = await page.load(String(await browser.evaluate('location.hash')), 'DECIDED чай');
+    const screen = await page.load(String(await tab.evaluate('location.hash')), 'DECIDED чай');
     expect(screen).toContain('decree 2');
   });
 
@@ -307,12 +310,12 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await page.enter(':', 'kill a3');
     await download('save preset', 'demo.yaml');
     await page.see('is now a link');
-    await page.load(String(await browser.evaluate('location.hash')), 'Next: kill a3');
+    await page.load(String(await tab.evaluate('location.hash')), 'Next: kill a3');
   });
 
   test('a run that is too long for a link says so, and is saved as a file only', async () => {
     await page.load('#run --pace full', 'DECIDED');
-    const address = await browser.evaluate('location.hash');
+    const address = await tab.evaluate('location.hash');
     for (const name of ['one', 'two', 'three']) {
       await page.enter('p', `${name}${'é'.repeat(450)}`);
       await page.see(`DECIDED ${name}`);
@@ -321,7 +324,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect((await page.screen()).replace(/\s+/g, ' ')).toMatch(
       /This run is too long for a link \(8,\d{3} characters; the limit is 8,000\); run the file in a terminal/,
     );
-    expect(await browser.evaluate('location.hash')).toBe(address);
+    expect(await tab.evaluate('location.hash')).toBe(address);
     const run = start(['sim', file]);
     expect((await run.exit).code, run.stderr()).toBe(0);
     expect(run.stdout()).toContain('as expected: three');
@@ -336,32 +339,35 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
 
   test('paste, copy and the mouse work, and an emoji takes two cells', async () => {
     await page.open('#run3 --pace full', 'DECIDED 55');
-    await browser.evaluate("navigator.clipboard.writeText('🎉x')");
-    await page.press('p', 'ctrl-u', 'ctrl-v');
+    await tab.evaluate("navigator.clipboard.writeText('🎉x')");
+    await page.press('p', 'Control+u', 'Control+v');
     await page.see('🎉x');
     await page.press('Enter');
     const rows = (await page.see('DECIDED 🎉x')).split('\n');
     const row = rows.findIndex((each) => each.includes('DECIDED 🎉x'));
     const cell = `terminal.buffer.active.getLine(${row}).getCell(${rows[row]?.indexOf('🎉')})`;
-    expect(await browser.evaluate(`[${cell}.getChars(), ${cell}.getWidth()]`)).toEqual(['🎉', 2]);
-    await browser.evaluate('terminal.select(2, 0, 4)');
-    await page.press('ctrl-c');
-    expect(await browser.evaluate('navigator.clipboard.readText()')).toBe('SAFE');
+    expect(await tab.evaluate(`[${cell}.getChars(), ${cell}.getWidth()]`)).toEqual(['🎉', 2]);
+    await tab.evaluate('terminal.select(2, 0, 4)');
+    await page.press('Control+c');
+    expect(await tab.evaluate('navigator.clipboard.readText()')).toBe('SAFE');
     await page.click('2 Log');
     await page.see('[2 Log]');
     await page.press('c');
     await page.see('Copied');
-    expect(await browser.evaluate('navigator.clipboard.readText()')).toContain('🎉x');
+    expect(await tab.evaluate('navigator.clipboard.readText()')).toContain('🎉x');
   });
 
-  test.each(['ctrl-r', 'ctrl-l', 'ctrl-c', 'ctrl--', 'ctrl-0', 'F6'])('%s is left to the browser', async (key) => {
-    await page.load('#run3 --paused', 'PAUSED');
-    await browser.evaluate("addEventListener('keydown', (event) => { globalThis.pressed = event; }, true)");
-    await page.press('Tab');
-    expect(await browser.evaluate('pressed.defaultPrevented')).toBe(true);
-    await page.press(key);
-    expect(await browser.evaluate('globalThis.pressed?.defaultPrevented ?? false')).toBe(false);
-  });
+  test.each(['Control+r', 'Control+l', 'Control+c', 'Control+-', 'Control+0', 'F6'])(
+    '%s is left to the browser',
+    async (key) => {
+      await page.load('#run3 --paused', 'PAUSED');
+      await tab.evaluate("addEventListener('keydown', (event) => { globalThis.pressed = event; }, true)");
+      await page.press('Tab');
+      expect(await tab.evaluate('pressed.defaultPrevented')).toBe(true);
+      await page.press(key);
+      expect(await tab.evaluate('globalThis.pressed?.defaultPrevented ?? false')).toBe(false);
+    },
+  );
 
   test.each([
     [1920, 1080, false],
@@ -369,15 +375,15 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     [683, 384, false],
     [390, 844, true],
   ])('80x24 fits into %ix%i; offers a keyboard on the screen: %s', async (width, height, isPhone) => {
-    await browser.setWindow({ width, height, isDark: true });
-    await browser.send('Emulation.setTouchEmulationEnabled', { enabled: isPhone });
+    await setWindow(chromium, { width, height, isDark: true });
+    await chromium.devTools.send('Emulation.setTouchEmulationEnabled', { enabled: isPhone });
     await page.load('', homeText);
-    const { right, bottom } = (await browser.evaluate(
+    const { right, bottom } = (await tab.evaluate(
       "document.querySelector('.xterm-screen').getBoundingClientRect().toJSON()",
     )) as { readonly right: number; readonly bottom: number };
     expect(right).toBeLessThanOrEqual(width);
-    expect(bottom).toBeLessThanOrEqual(Number(await browser.evaluate("document.querySelector('footer').offsetTop")));
-    expect(await browser.evaluate('terminal.cols >= 80 && terminal.rows >= 24')).toBe(true);
-    expect(await browser.evaluate("document.getElementById('keyboard').offsetHeight > 0")).toBe(isPhone);
+    expect(bottom).toBeLessThanOrEqual(Number(await tab.evaluate("document.querySelector('footer').offsetTop")));
+    expect(await tab.evaluate('terminal.cols >= 80 && terminal.rows >= 24')).toBe(true);
+    expect(await tab.evaluate("document.getElementById('keyboard').offsetHeight > 0")).toBe(isPhone);
   });
 });
