@@ -125,12 +125,12 @@ test('a client stores piped text as it was written, or stops at the line that it
   ]);
 });
 
-/** Flags kept for compatibility with an older message-log program. -1 means "none". */
-const flagsOfOld = ['--msg_loss', '-1', '--skip_slot', '-1'];
+/** The flags of `manual_client.py`. -1 means "none". */
+const manualFlags = ['--msg_loss', '-1', '--skip_slot', '-1'];
 
 test('a chat client continues after the leader is killed, and the history has its lines as typed', async () => {
-  const replicas = [0, 1, 2].map((id) => replica(id, ...flagsOfOld));
-  const asked = client('--client_id', '3', '--ip', 'localhost', '--port', '0', ...flagsOfOld);
+  const replicas = [0, 1, 2].map((id) => replica(id, ...manualFlags));
+  const asked = client('--client_id', '3', '--ip', 'localhost', '--port', '0', ...manualFlags);
   asked.ask('say cheese!', 'members of\tmy club: 3');
   await asked.printed(2);
   const leader = replicas.find((program) => /^this replica now leads/m.test(program.stdout()));
