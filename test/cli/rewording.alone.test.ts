@@ -67,8 +67,6 @@ test.each([
   'scenarios/log/a-wiped-replica-comes-back-as-a-new-member.txt',
   'scenarios/log/a-membership-change-waits-for-enough-new-members.txt',
   'scenarios/broadcast/a-late-acceptor-becomes-a-member.txt',
-  'test/sim/scenario/released-files/b3d8d7b-a-doubled-vote-counts-once.txt',
-  'test/sim/scenario/released-files/c0f12b2b-forgets-promise.txt',
 ])('%s still passes', (file) => {
   screens.areReworded = true;
   expect(compareReplay(replayed(file)).passes).toBe(true);

@@ -16,7 +16,7 @@ import {
 import { logSwarmPreset } from '../protocols/log/lab/log-swarm-preset.js';
 import { judgeSchedule, presetNamed } from './judged.js';
 import { createMachine } from '../../src/protocols/machines.js';
-import { createEarlierMachine } from '../../src/protocols/log/lab/scenario/earlier-timing.js';
+import { createEarlierMachine } from '../protocols/log/lab/earlier-timing.js';
 import { defaultLogProfile } from '../../src/protocols/log/lab/schedule/log-faults.js';
 import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 

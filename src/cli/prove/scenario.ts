@@ -58,8 +58,7 @@ async function playScenario(
   for (const block of comparison.skipped) printNotice(printable(`${name}:${block.line}: ${skippedText(block)}`));
   if (options.write === true)
     return writeAnswers(file, read.text, upToDateText(replay, createMachine), changesText(replay, comparison));
-  if (options.quiet !== true || !comparison.passes)
-    for (const difference of comparison.differences) printDifference(name, difference);
+  for (const difference of comparison.differences) printDifference(name, difference);
   if (options.quiet !== true) for (const note of verdictNotes(replay)) printNotice(printable(`${name}: ${note}`));
   printNotice(printable(`${name}: ${summaryOf(replay, comparison)}`));
   // Unexpected output gets the same exit code as a violated property.

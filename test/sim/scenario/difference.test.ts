@@ -1,5 +1,4 @@
 /** The difference between a scenario and its replay: the first different line, and no more lines than necessary. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { type AnswerDifference, compareReplay } from '../../../src/sim/scenario/comparison.js';
@@ -25,16 +24,6 @@ function differencesOf(text: string): readonly AnswerDifference[] {
 }
 
 const changed = (text: string): AnswerDifference | undefined => differencesOf(text)[0];
-
-test.each([
-  ['progress is violated: nodes=c3', 0],
-  ['progress is violated: nodes=r2,c3', 0],
-  ['progress is violated: nodes=c4', 1],
-  ['progress is violated: slot=7 nodes=c3', 1],
-])('a stall of c3 differs from "%s" in %i places', { tags: 'slow' }, (expected, count) => {
-  const text = readFileSync('gallery/answers-end-once.txt', 'utf8').replace(/^progress is violated.*$/m, expected);
-  expect(differencesOf(text)).toHaveLength(count);
-});
 
 describe('a scenario', () => {
   test('has no difference if its output is correct or omitted', () => {
@@ -73,9 +62,22 @@ describe('a scenario', () => {
     });
   });
 
-  test('with a line too many differs in that line', () => {
-    const difference = changed(`${right}  and more\n`);
+  test.each([
+    '  and more',
+    'a1 has ended',
+    'lost: c3 -> p0 request x',
+    'lost, because the receiver is down: c3 -> p0 request x',
+    'duplicated: c3 -> p0 request x',
+    'agreement is violated: slot=0',
+    'the check is incomplete',
+  ])('with the further line "%s" differs in that line', (text) => {
+    const difference = changed(`${right}${text}\n`);
     expect(difference).toMatchObject({ line: 12 });
-    expect(difference?.lines.at(-1)).toEqual({ kind: 'written', text: '  and more' });
+    expect(difference?.lines.at(-1)).toEqual({ kind: 'written', text });
+  });
+
+  test('is compared in the same way without its format line', () => {
+    expect(differencesOf(right.replace('format 2\n', ''))).toEqual([]);
+    expect(differencesOf(right.replace('format 2\n', '').replace('submits', 'sends'))).toHaveLength(1);
   });
 });

@@ -8,7 +8,7 @@ import type { Barrier, Obstacle, Reach, UnavailableNode } from '../../../checker
 import { subject, type Verdict, type Violation } from '../../../checker/verdict/verdict.js';
 import { type NodeLabel, operationTerm } from './terms.js';
 
-export const holdsLine = 'all properties hold so far';
+const holdsLine = 'all properties hold so far';
 export const incompleteLine = 'the check is incomplete';
 
 /**
@@ -122,6 +122,6 @@ const unavailableFields = (nodes: readonly UnavailableNode[]): Fields =>
 const reachFields = (reach: readonly Reach[]): Fields =>
   Object.fromEntries(reach.map(({ label, reaches }) => [`${label}-reaches`, reaches.length === 0 ? 'none' : reaches]));
 
-/** The released notation has no term for both. */
+/** The notation has no term for both. */
 const barrierTerm = ({ barrier }: { readonly barrier: Barrier }): string =>
   barrier === 'partition-and-cuts' ? 'partition' : barrier;

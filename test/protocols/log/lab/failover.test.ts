@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type FaultRule, noFault } from '../../../../src/faults/settings.js';
 import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
 import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
-import { createEarlierMachine } from '../../../../src/protocols/log/lab/scenario/earlier-timing.js';
+import { createEarlierMachine } from './earlier-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { hasEffect } from '../../../../src/views/trace/step.js';
 import { isFuzzing, testSeeds } from '../../../seeds.js';

@@ -1,7 +1,7 @@
 /** A cluster that can serve does serve, whichever links are cut for good. */
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { createEarlierMachine } from '../../../../src/protocols/log/lab/scenario/earlier-timing.js';
+import { createEarlierMachine } from './earlier-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { isFuzzing, testSeeds } from '../../../seeds.js';
 import { runLastingCuts } from './lasting-cuts.js';

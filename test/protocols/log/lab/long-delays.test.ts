@@ -5,7 +5,7 @@ import { type FaultRule, noFault } from '../../../../src/faults/settings.js';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
 import type { LogMessage } from '../../../../src/paxos/message.js';
-import { createFixedTimingMachine } from '../../../../src/protocols/log/lab/scenario/fixed-timing.js';
+import { createFixedTimingMachine } from './fixed-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { testSeed, testSeeds } from '../../../seeds.js';
 import { watchCluster } from './watched-cluster.js';

@@ -4,7 +4,7 @@ import { hashNumbers, seededRandom } from '../../../../src/faults/random.js';
 import { noFault } from '../../../../src/faults/settings.js';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
-import { createFixedTimingMachine } from '../../../../src/protocols/log/lab/scenario/fixed-timing.js';
+import { createFixedTimingMachine } from './fixed-timing.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import { testSeeds } from '../../../seeds.js';
 import { startNarrowCluster } from './narrow-link.js';

@@ -1,19 +1,15 @@
-/**
- * The nodes of a log with the timing of release 13d7b5a69, which measured no round trips. A scenario of that release
- * has the same format as a later one. So only a replay with these nodes can tell a file that is out of date from one
- * that is wrong.
- */
-import { update } from '../../../../collections/update.js';
-import { type Ballot, compareBallots, isSameBallot } from '../../../../paxos/ballot.js';
-import type { Effect, Input } from '../../../../paxos/effect.js';
-import type { CreateMachine } from '../../../../paxos/machine-options.js';
-import type { Message } from '../../../../paxos/message.js';
-import { createCatchUpTimeout } from '../../core/catch-up-timeout.js';
-import { type LogClient, stepLogClient } from '../../core/client/client.js';
-import { unansweredOperations } from '../../core/client/client-connection.js';
-import { createReplicaMachine, type LogNode, logNodeFunctions } from '../../core/replica.js';
-import { requestPart, type SnapshotFetch } from '../../core/snapshots/snapshot-transfer.js';
-import type { Replica } from '../../core/state.js';
+/** A negative control: the nodes of a log with fixed timeouts. They measure no round trips, and limit no bytes in flight. */
+import { update } from '../../../../src/collections/update.js';
+import { type Ballot, compareBallots, isSameBallot } from '../../../../src/paxos/ballot.js';
+import type { Effect, Input } from '../../../../src/paxos/effect.js';
+import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
+import type { Message } from '../../../../src/paxos/message.js';
+import { createCatchUpTimeout } from '../../../../src/protocols/log/core/catch-up-timeout.js';
+import { type LogClient, stepLogClient } from '../../../../src/protocols/log/core/client/client.js';
+import { unansweredOperations } from '../../../../src/protocols/log/core/client/client-connection.js';
+import { createReplicaMachine, type LogNode, logNodeFunctions } from '../../../../src/protocols/log/core/replica.js';
+import { requestPart, type SnapshotFetch } from '../../../../src/protocols/log/core/snapshots/snapshot-transfer.js';
+import type { Replica } from '../../../../src/protocols/log/core/state.js';
 
 export const createFixedTimingMachine: CreateMachine = (options) =>
   createReplicaMachine(options, undefined, { stepReplica: stepFixedReplica, stepClient: stepFixedClient });

@@ -1,12 +1,12 @@
 /**
- * The nodes of a log with the elections and resends of release 31cd1346f. They differ from those of the next
- * release (fixed-timing.ts) as described below.
+ * A negative control: the nodes of fixed-timing.ts, which also lack the rules that find a dead or unreachable leader
+ * quickly.
  */
-import type { Effect, Input } from '../../../../paxos/effect.js';
-import type { CreateMachine } from '../../../../paxos/machine-options.js';
-import { update } from '../../../../collections/update.js';
-import type { LogClient } from '../../core/client/client.js';
-import { createReplicaMachine, type LogNode } from '../../core/replica.js';
+import type { Effect, Input } from '../../../../src/paxos/effect.js';
+import type { CreateMachine } from '../../../../src/paxos/machine-options.js';
+import { update } from '../../../../src/collections/update.js';
+import type { LogClient } from '../../../../src/protocols/log/core/client/client.js';
+import { createReplicaMachine, type LogNode } from '../../../../src/protocols/log/core/replica.js';
 import { stepFixedClient, stepFixedReplica } from './fixed-timing.js';
 
 export const createEarlierMachine: CreateMachine = (options) =>
