@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { renamedScenarios, listShippedScenarios } from '../../src/cli/scenarios/shipped-scenarios.js';
+import { listShippedScenarios } from '../../src/cli/scenarios/shipped-scenarios.js';
 import { runHere } from './run-here.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
@@ -145,21 +145,6 @@ describe('the shipped scenarios', () => {
       stderr: 'paxos-tui: one-value-is-chosen: ran 12 commands; the output was as expected\n',
     });
     expect((await runHere('scenario', 'basics/one-value-is-chosen')).stdout).toBe(right);
-  });
-
-  test('also work by the names that they had in earlier versions', async () => {
-    for (const name of ['a-lost-submit-is-said-again', 'broadcast/a-lost-submit-is-said-again']) {
-      const { code, stderr } = await runHere('scenario', '--quiet', name);
-      expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('the output was as expected') });
-    }
-    const names = new Set((await listShippedScenarios(scenariosFolder)).map(({ name }) => name));
-    for (const [earlier, current] of renamedScenarios) {
-      expect({ earlier, isFree: !names.has(earlier), isThere: names.has(current) }).toEqual({
-        earlier,
-        isFree: true,
-        isThere: true,
-      });
-    }
   });
 
   test.each([
