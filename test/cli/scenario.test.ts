@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { listShippedScenarios } from '../../src/cli/scenarios/shipped-scenarios.js';
 import { runHere } from './run-here.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));

@@ -27,8 +27,7 @@ export const processVerbs: readonly string[] = [...new Set(forms.map(([verb]) =>
 
 /**
  * Parses a command that controls a node's process, such as "kill a2" or "restart a2 wiped". Returns null for any other
- * command, including a planned crash such as "crash a2 torn accept". Words after a valid option ("wiped") are ignored,
- * for compatibility with version 0.1.0.
+ * command, including a planned crash such as "crash a2 torn accept". Words after a valid option ("wiped") are ignored.
  *
  * @param actions The actions that the caller supports.
  * @param limit Completes the error message for any other action: "... does not work here: LIMIT".

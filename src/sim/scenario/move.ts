@@ -28,8 +28,7 @@ export type Move = { readonly isQuiet?: boolean } & Readonly<
   /** Fires the `nth` timer whose notation begins with `begin`, `times` times in a row. */
   | { type: 'timer'; node: string; begin: string; nth: number; times: number }
   | { type: 'wait'; seconds: number }
-  /** `meant` is the list of nodes that was written with spaces, if only its first one counts. */
-  | { type: 'process'; action: ProcessAction; node: string; meant?: string }
+  | { type: 'process'; action: ProcessAction; node: string }
   | { type: 'open-decree'; decree: number }
   /** `voters` is null if all running nodes take part. */
   | { type: 'found' | 'campaign' | 'lead'; node: string; voters: readonly string[] | null }

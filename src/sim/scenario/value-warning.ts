@@ -1,10 +1,8 @@
-/** Warns of a value that is probably not what its author meant. It stays valid, since older files may have it. */
+/** Warns of a value that is probably not what its author meant. It stays valid, since a value may be any text. */
 import { type Move, withRoundOption } from './move.js';
 
 /** `hasRounds` says whether the cluster has the option `round=`. Returns null if there is nothing to warn of. */
 export function valueWarning(move: Move, hasRounds: boolean): string | null {
-  if (move.type === 'process' && move.meant !== undefined)
-    return `this applies only to ${move.node}; for several nodes, write "${move.action} ${move.meant}"`;
   if (move.type !== 'propose' && move.type !== 'submit') return null;
   const { value } = hasRounds ? withRoundOption(move) : move;
   // A shell would remove quotes around a value, but a scenario keeps them.

@@ -5,7 +5,6 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import { moveSentence } from '../../../src/sim/play/move-sentence.js';
 import { playedMove } from '../../../src/sim/scenario/parse-move.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
-import { valueWarning } from '../../../src/sim/scenario/value-warning.js';
 import { helpLines } from '../../../src/tui/help.js';
 import { FaultyRun } from '../../tui/faulty-run.js';
 
@@ -100,17 +99,16 @@ test('the prompt and a scenario accept the id of a node', () => {
 });
 
 test.each([
-  ['pause a2 for a while', 'pause'],
-  ['resume a2 # at last', 'resume'],
   ['crash a2 written to disk', 'kill'],
   ['restart a2 wiped clean', 'wipe'],
-])('a scenario ignores the last words of "%s", as version 0.1.0 did', (line, action) => {
+])('a scenario ignores the last words of "%s"', (line, action) => {
   expect(inScenario(line)).toBe(action);
 });
 
-test.each(['lie a2 # from here on', 'honest a2 again'])('a scenario ignores the last words of "%s", too', (line) => {
-  expect(replay(line)).toEqual(expect.objectContaining({ ok: true }));
-});
+test.each(['pause a2 for a while', 'resume a2 now', 'lie a2 often', 'honest a2 again', 'partition p0,a2 p1'])(
+  'a scenario refuses "%s"',
+  (line) => expect(replay(line).ok).toBe(false),
+);
 
 test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with the crash points', (line) => {
   expect(atPrompt(line)).toMatch(/Choose from before-persist .*, torn .*, after-persist .* or before-send /);
@@ -130,7 +128,7 @@ test('a hunt schedule reads a message as a scenario names it', () => {
   expect(schedule('drop n0 -> n1 prepare').ok).toBe(true);
 });
 
-test('"heal" in a scenario ends only the partition, as in version 0.1.0', () => {
+test('"heal" in a scenario ends only the partition', () => {
   const result = replay('cut p0 -> a2', 'partition p0 | p1', 'heal');
   expect(result.ok && result.trace.at(-1)).toMatchObject({ settings: { groups: [], rules: [{ from: 0, to: 2 }] } });
 });
@@ -148,18 +146,17 @@ test.each([
 });
 
 test.each([
-  ['kill a2 a3', 'exited', [2, 3], null],
-  ['restart a2, 4 wiped', 'exited', [2, 4], null],
-  ['pause a2,learners', 'paused', [2, 5], null],
-  ['pause a2, a3', 'paused', [2, 3], null],
-  ['pause a2 a3', 'paused', [2], 'this applies only to a2; for several nodes, write "pause a2,a3"'],
-])('a scenario reads the list in "%s"', (line, type, nodes, warning) => {
+  ['kill a2 a3', 'exited', [2, 3]],
+  ['restart a2, 4 wiped', 'exited', [2, 4]],
+  ['pause a2,learners', 'paused', [2, 5]],
+  ['pause a2, a3', 'paused', [2, 3]],
+  ['pause a2 a3', 'paused', [2, 3]],
+])('a scenario reads the list in "%s"', (line, type, nodes) => {
   const result = replay(line);
   const trace = result.ok ? result.trace : expect.fail(result.reason);
   expect(trace.flatMap((each) => (each.kind === 'process' && each.event.type === type ? each.subject : []))).toEqual(
     nodes,
   );
-  expect(valueWarning(playedMove(line), true)).toBe(warning);
 });
 
 test('a scenario refuses a list with an unknown node', () => {

@@ -85,16 +85,8 @@ describe('round=', () => {
   });
 });
 
-describe('fault commands accept the syntax of the dashboard and that of version 0.1.0', () => {
-  test.each([
-    ['partition p0 a2 | p1 a3 a4', 'partition p0,a2 p1,a3,a4'],
-    ['cut p0 -> a2', 'cut p0->a2'],
-    ['crash a2 torn prepare 2', 'plan-crash a2 torn-persist prepare 2'],
-  ])('%s is %s', (written, old) => {
-    expect(lastSaid(written)).toEqual(lastSaid(old));
-  });
-
-  test.each(['hold prepare p0 -> a2', 'hold prepare from=p0 to=a2'])('%s holds one message', (hold) => {
+describe('fault commands have the syntax of the dashboard', () => {
+  test.each(['hold prepare p0 -> a2', 'hold prepare p0->a2'])('%s holds one message', (hold) => {
     expect(lastSaid(hold, ...prepared, 'deliver all prepare', 'held')).toEqual(['p0 -> a2 prepare 1.p0']);
   });
 

@@ -20,8 +20,7 @@ test.each([
   ['drop all to=l5 accepted', 'drop all accepted to=l5'],
   ['propose c6 to=p0 value=put a 1', 'propose c6 value=put a 1 to=p0'],
   ['wipe a2', 'restart a2 wiped'],
-  ['plan-crash a2 never', 'spare a2'],
-  ['partition p0,a2 p1', 'partition p0 a2 | p1'],
+  ['partition p0,a2|p1', 'partition p0 a2 | p1'],
 ])('%s is printed as %s', (typed, printed) => {
   expect(formatMove(playedMove(typed))).toBe(printed);
 });
