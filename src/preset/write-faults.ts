@@ -53,7 +53,7 @@ export function timedFaultsOf(deeds: readonly TimedDeed[], preset: Preset): read
       if (change !== null) network = faultsAfter(change, before);
       if (planned.includes(deed) || !isPlannable(request)) return [];
       const actions: TimedAction[] = isNetworkChange(request) ? [...changesBetween(before, network)] : [request];
-      // In a simulation, a planned stop does not resume its node, and the traces of old presets depend on that.
+      // In a simulation, a planned stop does not resume its node, as the user's stop did.
       if (request.type === 'stop' && deed.wakesNode) actions.unshift({ type: 'resume', node: request.node });
       return actions.map((action) => entryOf(`${atMs}ms`, action, preset));
     });

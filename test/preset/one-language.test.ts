@@ -123,8 +123,8 @@ test('a rule takes a role and a range', () => {
   expect(rules).toMatchObject([2, 3, 4].map((from) => ({ from, to: null, delayMinMs: 80, delayMaxMs: 120 })));
 });
 
-test('released keys keep their meaning: "heal" and "mend" leave the loss on a link alone', () => {
-  const faults = [{ cut: 'a0 -> 2' }, { partition: '0 | 1' }, { mend: '0 -> 2' }, { heal: true }];
+test('the keys "heal" and "mend" leave the loss on a link alone', () => {
+  const faults = [{ cut: 'p0 -> 2' }, { partition: '0 | 1' }, { mend: '0 -> 2' }, { heal: true }];
   const rules = [{ from: 0, to: 2, loss: '50%' }];
   const preset = presetWith({ ...decrees, rules, faults: faults.map((fault) => ({ at: '1s', ...fault })) });
   expect(networkAtEnd(preset)).toEqual({ rules: preset.rules, groups: [] });
@@ -146,6 +146,26 @@ test.each([
     reason: expect.stringContaining(`mine: faults[0].do: ${sentence}`),
   });
 });
+
+test.each([
+  [{ cut: 'a0 -> 2' }, 'cut: there is no node a0. Valid names: p0 to p1'],
+  [{ lie: 'c6' }, 'lie: c6 is a client and keeps nothing on disk'],
+])('the shorthand %j is refused like its command', (fault, sentence) => {
+  expect(check({ ...decrees, faults: [{ at: '1s', ...fault }] })).toEqual({
+    ok: false,
+    reason: expect.stringContaining(`mine: faults[0].${sentence}`),
+  });
+});
+
+test.each(['r1 torn p2a', { node: 'r1', point: 'torn-persist', on: 'p2a' }])(
+  'a saved preset may name a message as recordings do: %j',
+  (crash) => {
+    expect(presetWith({ ...log, crashes: [crash] }).crashes).toMatchObject([{ node: 1, on: 'slot-accept' }]);
+    expect(presetWith({ ...log, faults: [{ at: '1s', crash }] }).events).toMatchObject([
+      { action: { crash: { on: 'slot-accept' } } },
+    ]);
+  },
+);
 
 describe.each([
   ['one decree', decrees, 'a2'],

@@ -62,7 +62,7 @@ function nodesShape(about: string) {
   return describe(either, about);
 }
 
-/** A fault that is written either in the words of the `:` prompt, or as a mapping or list, as in the first release. */
+/** A fault that is written either in the words of the `:` prompt, or as a mapping or list. */
 function wordsOrShape<Shape extends v.GenericSchema>(shape: Shape, example: string, about: string) {
   const words = wordsShape(`a string such as "${example}"`, `${about} Example: "${example}".`);
   // Pick the schema that matches the input, which gives clearer errors than a union. The JSON Schema generator has no
@@ -87,8 +87,8 @@ export function partitionShape(protocol: Protocol, about: string) {
 }
 
 /**
- * The schema for a message type. It accepts both the name shown on screen and the name that the first release used. For
- * an unknown name, the error message suggests the most similar name, or lists all names.
+ * The schema for a message type. Saved presets may have the name that recordings use, such as "p2a". For an unknown
+ * name, the error message suggests the most similar name, or lists all names.
  */
 function messageTypeShape(protocol: Protocol, about: string): v.GenericSchema<string, RuleMessageType> {
   if (protocol === 'own') {
@@ -97,11 +97,13 @@ function messageTypeShape(protocol: Protocol, about: string): v.GenericSchema<st
   }
   const names = messageNamesIn(protocol);
   const known = [...new Set([...names, ...releasedMessageTypes])];
+  const message = ({ input }: v.PicklistIssue): string => {
+    const guess = typeof input === 'string' ? didYouMean(input, names) : '';
+    return `expected a message type, found ${quote(input)}${guess || `. The types are: ${names.join(', ')}`}`;
+  };
   return v.pipe(
-    v.picklist(known, ({ input }) => {
-      const guess = typeof input === 'string' ? didYouMean(input, names) : '';
-      return `expected a message type, found ${quote(input)}${guess || `. The types are: ${names.join(', ')}`}`;
-    }),
+    // The JSON Schema generator has no input, so editors offer only the names that the screen shows.
+    v.lazy((input) => v.picklist(input === undefined ? names : known, message)),
     v.description(about),
     v.transform((name): RuleMessageType => parseMessageType(name, protocol) ?? currentMessageType(name)),
   );
