@@ -19,13 +19,10 @@ import type { Installation } from './basics/installation.js';
 import { addRecordingCommands } from './recordings/recording-commands.js';
 import { addHostsCommands, addReplicaCommand } from '../standalone/commands/replica-command.js';
 import type { RunOptions } from './basics/run-options.js';
-import { printNotice } from './basics/say.js';
 import { PrintedLines } from '../paxos/printed-lines.js';
 import { appNames } from '../paxos/settings/app.js';
 import { errorMessageOf } from '../paxos/user-error.js';
 import { posixProblem } from '../system/platform.js';
-import { installAppModule } from '../system/user-app.js';
-import { importUserModule } from '../system/user-module.js';
 import { printable } from '../views/words/printable.js';
 import { addLessonCommands, createProgram, parseAndRun, usageError } from './parser.js';
 
@@ -104,11 +101,11 @@ export function defineCommands(installation: Installation, setExitCode: (code: n
 async function loadAppOption(program: Command): Promise<void> {
   const { app } = program.opts<{ readonly app?: string }>();
   if (app === undefined || appNames.some((name) => name === app)) return;
+  const { installAppModule } = await import('../system/user-app.js');
+  const { importUserModule } = await import('../system/user-module.js');
   const printed = new PrintedLines();
   try {
-    const module = await importUserModule(app, printed.add);
-    for (const warning of module.warnings) printNotice(warning);
-    installAppModule(module, app);
+    installAppModule(await importUserModule(app, printed.add), app);
   } catch (error) {
     throw usageError(`--app ${app}: ${errorMessageOf(error)}`);
   } finally {

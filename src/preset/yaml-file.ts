@@ -14,6 +14,7 @@ import {
   visit,
 } from 'yaml';
 import { type DataPath, type UncheckedPresetResult, quote } from './shapes/problem.js';
+import { undecodableLineIn, undecodableReason } from '../system/user-text.js';
 import { oddSpaceReason } from '../views/words/printable.js';
 
 /** Maximum nesting. The parser recurses for each level, and no preset is nested this deep. */
@@ -79,11 +80,15 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     },
   });
   const [half] = halves;
-  if (half !== undefined)
+  if (half !== undefined) {
+    const start = offsetOf(half);
+    const line = undecodableLineIn(text.slice(start, half.range?.[1]));
+    if (line !== null) return { ok: false, reason: `${file}:${lineAt(start) + line - 1}: ${undecodableReason}` };
     return refuse(
-      offsetOf(half),
+      start,
       'this text has a \\u escape that is not a complete Unicode character. Type the character itself instead',
     );
+  }
   const [alias] = aliases;
   if (alias !== undefined)
     return refuse(

@@ -9,6 +9,6 @@ const init = (src: string): string =>
 test('a message in another encoding is skipped with its cause, and the next one is read', async () => {
   const input = Buffer.concat([Buffer.from(init('thé'), 'latin1'), Buffer.from(init('café'))]);
   const { stdout, stderr } = await execa(process.execPath, [mainPath, 'node'], { input });
-  expect(stderr).toContain('skipped a line of standard input: expected UTF-8 or UTF-16');
+  expect(stderr).toContain('skipped a line of standard input: expected UTF-8');
   expect(JSON.parse(stdout)).toMatchObject({ dest: 'café', body: { type: 'init_ok' } });
 });

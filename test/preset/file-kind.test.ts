@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadStandaloneCluster } from '../../src/standalone/cluster-file.js';
 import { loadPreset } from '../../src/preset/load.js';
 import { loadPaxosConf } from '../../src/standalone/multicast-file.js';
+import { undecodableReason } from '../../src/system/user-text.js';
 
 let folder: string;
 beforeAll(async () => {
@@ -140,18 +141,25 @@ describe('a file that is given to nodes that are started by hand', () => {
 });
 
 describe('characters in a legacy encoding', () => {
-  const mine = (value: string, remark = '') => `title: Zoë
+  const mine = (value: string, remark = '') => `title: Zoe
 teaches: Something
 nodes: { proposers: 1, acceptors: 1, learners: 1 }
 clients: [{ value: ${value} }] # ${remark}
 expect: { outcome: decided, within: 10s }
 `;
 
-  test('are refused in values that the run uses', async () => {
-    const reason = 'the text "Zoë" is not encoded as UTF-8 and may be misread. Save the file as UTF-8';
-    expect(await told('mine.yaml', Buffer.from(mine('Zoë'), 'latin1'), preset)).toBe(
-      `mine.yaml:4: clients[0].value: ${reason}`,
+  test.each([
+    [mine('Zoë'), 4],
+    [mine('"a # ë"'), 4],
+    [mine('x').replace('Zoe', 'Zoë'), 1],
+    [mine('x').replace('Something', '|\n  Some\n  # thïng'), 4],
+  ])('are refused in a value of a preset, case %#', async (text, line) => {
+    expect(await told('mine.yaml', Buffer.from(text, 'latin1'), preset)).toBe(
+      `mine.yaml:${line}: ${undecodableReason}`,
     );
+  });
+
+  test('are refused in a value of a script', async () => {
     const script = `echo "PROPOSERS 1" > hosts.txt
 echo "ACCEPTORS 1" >> hosts.txt
 echo "LEARNERS 1" >> hosts.txt
@@ -159,13 +167,14 @@ for i in 0 1 2; do echo "localhost 1000$i con" >> hosts.txt; python3 condriver.p
 echo "localhost 10003 cli" >> hosts.txt
 python3 clidriver.py 3 Zoë 0
 `;
-    expect(await told('run.sh', Buffer.from(script, 'latin1'), preset)).toBe(`run.sh:6: clients[0].value: ${reason}`);
+    expect(await told('run.sh', Buffer.from(script, 'latin1'), preset)).toBe(`run.sh:6: ${undecodableReason}`);
     expect(await told('run.sh', script, preset)).toBe('taken');
+    expect(await told('run.sh', Buffer.from(script.replace('Zoë 0', 'Zoe 0 # ë'), 'latin1'), preset)).toBe('taken');
   });
 
-  test('are accepted in a comment or a title', async () => {
+  test('are accepted in a comment', async () => {
     expect(await told('mine.yaml', Buffer.from(mine('Zoe', 'für Zoë'), 'latin1'), preset)).toBe('taken');
     const remark = Buffer.from('# für mich\n', 'latin1');
-    expect(await told('mine.yaml', Buffer.concat([remark, Buffer.from(mine('Zoë'))]), preset)).toBe('taken');
+    expect(await told('mine.yaml', Buffer.concat([remark, Buffer.from(mine('Zoë \uFFFD'))]), preset)).toBe('taken');
   });
 });

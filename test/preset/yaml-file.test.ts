@@ -288,7 +288,10 @@ describe('a mistake is refused in one sentence with file, line, path, expectatio
       ok: false,
       reason: `mine.yaml:1: expected "key: value" pairs (the keys are ${top}), found a list of 1 item`,
     });
-    expect(await load('a\0b')).toEqual({ ok: false, reason: 'mine.yaml: expected a text file, found binary data' });
+    expect(await load('a\0b')).toEqual({
+      ok: false,
+      reason: 'mine.yaml: expected a text file, found binary data; if it is text, save it as UTF-8',
+    });
     const long = new Uint8Array(1024 * 1024 + 1);
     expect(await load(long)).toEqual({
       ok: false,

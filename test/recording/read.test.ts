@@ -7,6 +7,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import { readRecording } from '../../src/recording/read.js';
 import { recordedSession } from '../../src/recording/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
+import { undecodableReason } from '../../src/system/user-text.js';
 import { TraceScript } from '../checker/trace-script.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-recording-'));
@@ -43,6 +44,17 @@ test('a recording is read with a byte-order mark and CRLF line ends, in UTF-8 an
   expect(await readRecording(write(text))).toEqual(whole);
   expect(await readRecording(write(Buffer.from(text, 'utf16le')))).toEqual(whole);
   expect(await readRecording(write(Buffer.from(text, 'utf16le').swap16()))).toEqual(whole);
+});
+
+test('a value that cannot be decoded is refused, but a cut within a character is only a cut', async () => {
+  const endingWith = (reason: string): string => `${lines.join('\n').replace(/"stopped"(?=.*$)/, `"${reason}"`)}\n`;
+  expect(await reasonOf(write(Buffer.from(endingWith('é'), 'latin1')))).toBe(
+    `FILE:${lines.length}: ${undecodableReason}`,
+  );
+  const whole = Buffer.from(endingWith('\uFFFD'));
+  expect(await reasonOf(write(whole))).toBe('was read');
+  const cut = whole.subarray(0, whole.indexOf('\uFFFD') + 1);
+  expect(await readRecording(write(cut))).toMatchObject({ ok: true, isCutShort: true });
 });
 
 test('multi-byte characters are read correctly across the boundaries of chunks', async () => {

@@ -46,10 +46,9 @@ const linesOfText = ['abcd', 'ö', '', '漢字漢字', '😀\ufffd'];
 test.each([
   ['UTF-8', Buffer.from(text), linesOfText],
   ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}\r`), linesOfText],
-  ['UTF-16', utf16('a\nö\n'), ['a', 'ö']],
   ['UTF-16 with a byte-order mark', utf16(`\ufeff${text}\r\n`), linesOfText],
-  ['big-endian UTF-16', utf16('a\nö\n').swap16(), ['a', 'ö']],
   ['big-endian UTF-16 with a byte-order mark', utf16(`\ufeff${text}`).swap16(), linesOfText],
+  ['two files with byte-order marks', Buffer.from('\ufeffa\n\ufeffabcd\n'), ['a', 'abcd']],
   ['Windows-1252', latin1('a\ncaf\xe9\nb'), ['a', '(undecodable)', 'b']],
   ['UTF-8 that ends within a character', latin1('a\n\xc3'), ['a', '(undecodable)']],
   ['UTF-16 that ends within a unit', utf16('\ufeffa\nbc').subarray(0, -1), ['a', '(undecodable)']],

@@ -1,12 +1,10 @@
 /** Text files in the encodings that users' machines write. */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decodeUserText } from '../../src/system/user-text.js';
+import { decodeText, decodeUserText, undecodableLineIn } from '../../src/system/user-text.js';
 
-const text = 'value: Zoë\nnext: 日本\n';
-const wide = (bigEndian: boolean, mark: string): Buffer => {
-  const bytes = Buffer.from(mark + text, 'utf16le');
-  return bigEndian ? bytes.swap16() : bytes;
-};
+const text = 'value: Zoë\nnext: 日本 ½ ý \uFFFD \uFFFC\n';
+const wide = (content: string): Buffer => Buffer.from(content, 'utf16le');
 
 describe('a text is decoded correctly', () => {
   test.each([
@@ -14,27 +12,40 @@ describe('a text is decoded correctly', () => {
     ['with a byte-order mark', Buffer.from(`\uFEFF${text}`)],
     ['with line ends of Windows', Buffer.from(text.replaceAll('\n', '\r\n'))],
     ['with line ends of classic Mac OS', Buffer.from(text.replaceAll('\n', '\r'))],
-    ['as UTF-16', wide(false, '\uFEFF')],
-    ['as UTF-16, the higher byte first', wide(true, '\uFEFF')],
-    ['as UTF-16 without a mark', wide(false, '')],
-    ['as UTF-16 without a mark, the higher byte first', wide(true, '')],
+    ['as UTF-16', wide(`\uFEFF${text}`)],
+    ['as UTF-16, the higher byte first', wide(`\uFEFF${text}`).swap16()],
   ])('%s', (_, bytes) => {
-    expect(decodeUserText(bytes)).toEqual({ text, windows1252Lines: [] });
+    expect(decodeUserText(bytes)).toBe(text);
   });
 });
 
-test('Windows-1252 has signs where Latin-1 has control characters', () => {
-  expect(decodeUserText(Uint8Array.of(0x80, 0x93, 0x96, 0x9f, 0xe9))?.text).toBe('€“–Ÿé');
+test.each([
+  ['UTF-8', Buffer.concat([Buffer.from('a: \uFFFD\n'), Buffer.from('# für\nb: Zoë\n', 'latin1')])],
+  ['UTF-16', wide('\uFEFFa: \uFFFD\n# \uD83D\nb: \uDE00\n')],
+])('in %s, an undecodable line is told from one with a valid U+FFFD', (_, bytes) => {
+  expect(undecodableLineIn(decodeText(bytes))).toBe(2);
+  expect(undecodableLineIn(decodeText(bytes), /^#/)).toBe(3);
+  expect(undecodableLineIn(decodeText(bytes), /^[#b]/)).toBeNull();
 });
 
-test('only a line that is not valid UTF-8 is decoded as Windows-1252, and is reported', () => {
-  const bytes = Buffer.concat([Buffer.from('a: Zo\u00eb\n', 'latin1'), Buffer.from('b: Zoë\n')]);
-  expect(decodeUserText(bytes)).toEqual({ text: 'a: Zoë\nb: Zoë\n', windows1252Lines: ['a: Zoë'] });
+test('a text is well-formed exactly if a strict decoder accepts its bytes', () => {
+  const pieces = [[0xef, 0xbf, 0xbd], [0xef, 0xbf], [0xbd], [0xfd], [0xff], [0xc2], [0xd8], [0xdc], [0x61]];
+  const marks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] };
+  const body = fc.array(fc.constantFrom(...pieces), { maxLength: 6 });
+  const property = fc.property(fc.constantFrom(...Object.entries(marks)), body, ([encoding, mark], parts) => {
+    const bytes = Uint8Array.from([...mark, ...parts.flat()]);
+    const decoded = decodeText(bytes);
+    const decodeStrictly = () => new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    if (decoded.isWellFormed()) expect(decodeStrictly()).toBe(decoded);
+    else expect(decodeStrictly).toThrow();
+  });
+  fc.assert(property, { numRuns: 1000 });
 });
 
 test.each([
   ['a NUL byte among letters', Buffer.from('a\0b')],
   ['a file of NUL bytes', Buffer.alloc(64)],
+  ['UTF-16 without a byte-order mark', wide(text)],
   ['a picture', Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0, 0, 0, 0x0d, 0x49, 0x48])],
 ])('%s is refused as binary data', (_, bytes) => {
   expect(decodeUserText(bytes)).toBeNull();

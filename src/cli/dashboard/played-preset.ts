@@ -77,7 +77,7 @@ export async function savePlayedPreset(
   if (entries.length === 0)
     return notSaved(`There is nothing to save yet. Propose a value, kill a node or cut a link first.${leftOut}`);
 
-  const document = parseDocument(read.text);
+  const document = parseDocument(read.text.toWellFormed());
   writeOverrides(document, changes);
   // These were written for the run without the user's actions.
   document.delete('captions');

@@ -10,6 +10,7 @@ import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from '../scenarios/shipped-scenarios.js';
 import { printValueWarnings } from '../scenarios/value-warnings.js';
+import { undecodableReason } from '../../system/user-text.js';
 import { errorReason } from '../../system/system-reason.js';
 
 export type ScenarioOptions = { readonly write?: true; readonly quiet?: true };
@@ -42,6 +43,10 @@ async function playScenario(
     const unknown = read.isAbsent ? await unknownScenarioText(name, scenariosFolder) : null;
     return exitWithUsageError(unknown ?? `${file}: ${read.reason}`);
   }
+  if (options.write === true && read.undecodableLine !== null)
+    return exitWithUsageError(
+      `${file}:${read.undecodableLine}: ${undecodableReason}, since --write would destroy them`,
+    );
   const replay = replayScenario(read.text, createMachine, 'outdated');
   if (!replay.ok) {
     // A command is invalid. Print the output up to that point, so that the user sees which messages are in flight.

@@ -12,6 +12,7 @@ import type { SeedRange } from '../../system/seed.js';
 import { endedEarlyText } from '../../sim/seeds/search.js';
 import { addCounts } from '../../sim/seeds/seeds.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { undecodableLineIn, undecodableReason } from '../../system/user-text.js';
 import { isNothingChecked, protocolSummary } from '../../protocols/own/commands/protocol-counts.js';
 
 const countSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -143,7 +144,11 @@ export function readReportFile(file: string): ReadReportResult {
   if (!read.ok) return { ok: false, reason: `${file}: ${read.reason}` };
   const { text } = read;
   const parsed = v.safeParse(reportFileSchema, parseJson(text), { abortEarly: true });
-  if (parsed.success) return { ok: true, report: parsed.output };
+  if (parsed.success) {
+    const line = undecodableLineIn(text);
+    if (line !== null) return { ok: false, reason: `${file}:${line}: ${undecodableReason}` };
+    return { ok: true, report: parsed.output };
+  }
   const isCut = parseJson(text) === undefined && (text.trim() === '' || reportStartPattern.test(text));
   return { ok: false, reason: isCut ? truncatedReportText(file, text) : notAReportText(file) };
 }

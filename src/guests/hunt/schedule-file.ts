@@ -1,6 +1,7 @@
 /** Reads the file of a schedule, and formats a played schedule as text or JSON. */
 import { type HostedWorkloadName, hostedWorkloads, nodeCountMax } from '../../schema/hosted-settings.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { undecodableLineIn, undecodableReason } from '../../system/user-text.js';
 import { type HostedRunPlan, presetOfPlan } from '../session/plan.js';
 import { limitTextLength, lineCharactersMax } from '../../views/words/printable.js';
 import { formatList } from '../../views/words/words.js';
@@ -26,6 +27,8 @@ export type ReadSchedule = ScheduleSetting & {
 export function readSchedule(file: string): ReadSchedule | string {
   const read = readUserFile(file, fileBytesMax.schedule);
   if (!read.ok) return `--replay ${file}: ${read.reason}`;
+  const undecodableLine = undecodableLineIn(read.text, /^\s*#/);
+  if (undecodableLine !== null) return `${file}:${undecodableLine}: ${undecodableReason}`;
   const parsed = parseSchedule(read.text);
   if (!parsed.ok) return `${file}:${parsed.line}: ${parsed.reason}`;
   const { setting, commands, ignoredLines } = parsed;

@@ -14,6 +14,7 @@ import {
   type UncheckedPresetResult,
 } from '../shapes/problem.js';
 import { readPaxosConf } from './paxos-conf.js';
+import { undecodableReason } from '../../system/user-text.js';
 import { printable } from '../../views/words/printable.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { PresetInput } from '../kind.js';
@@ -39,6 +40,9 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   const ofClients = launches
     .toSorted((a, b) => a.id - b.id)
     .flatMap(({ client, lineNumber, atMs }) => (client === null ? [] : [{ ...client, lineNumber, atMs }]));
+  const undecodable = ofClients.filter(({ value }) => !value.isWellFormed());
+  if (undecodable.length > 0)
+    return invalid(undecodable.map(({ lineNumber }) => ({ lineNumber, reason: undecodableReason })));
   const clients = ofClients.map(({ value, proposerIndex, atMs }) => ({
     value,
     proposer: proposerIndex,
@@ -46,7 +50,7 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
   }));
   const lastMs = [...ofClients, ...faults].reduce((last, { atMs }) => Math.max(last, atMs), 0);
   const [warning] = warnings;
-  const firstWarning = printable(`Line ${warning?.lineNumber}: ${warning?.reason}`).slice(0, 145);
+  const firstWarning = printable(`Line ${warning?.lineNumber}: ${warning?.reason}`).slice(0, 145).toWellFormed();
   const teaches =
     warning === undefined
       ? 'This cluster has the nodes, clients, delays and kills of your script.'

@@ -191,7 +191,7 @@ const yamlOf = (data: object): string =>
 function textOf(file: string): string {
   const read = readUserFile(file, fileBytesMax.clusterFile);
   if (!read.ok) throw new Error(`${file}: ${read.reason}`);
-  return read.text;
+  return read.text.toWellFormed();
 }
 
 function kubernetesManifests({ hosts, ports, configFile, keyFile, app, version }: Deployment): string {

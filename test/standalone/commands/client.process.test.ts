@@ -108,7 +108,7 @@ test('a client stores piped text as it was written, or stops at the line that it
   };
   const refusal = (reason: string) => [2, 'café\n', expect.stringContaining(`line 2: ${reason}`)];
   expect((await pipe('\ufeffput k café\r\nget k\r\n', 'utf16le')).slice(0, 2)).toEqual([0, 'ok\ncafé\n']);
-  expect(await pipe('get k\nput k thé\ndelete k\n', 'latin1')).toEqual(refusal('expected UTF-8 or UTF-16, found'));
+  expect(await pipe('get k\nput k thé\ndelete k\n', 'latin1')).toEqual(refusal('expected UTF-8, found'));
   expect(await pipe('get k\nput k "a\0b"\n', 'utf8')).toEqual(refusal('expected text, found the control character'));
   expect(await pipe(`get k\nput k ${'x'.repeat(7_901)}\n`, 'utf8')).toEqual(refusal('the value would be too long'));
   const [code, stdout, stderr] = await pipe('put k a\u00a0b\nput\u00a0k\u00a0c\nget\u3000k\nget k\n', 'utf8');
