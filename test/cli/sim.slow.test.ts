@@ -257,6 +257,11 @@ describe('seeds on many machines', () => {
         stderr: expect.stringContaining(`cut.json: ${found}; delete the file`),
       });
     }
+    writeFileSync(file('ansi.json'), readFileSync(first, 'utf8').replace('run3', 'rün3'), 'latin1');
+    expect(await runHere('sim', '--merge', file('ansi.json'))).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/ansi\.json:\d+: expected UTF-8, /),
+    });
     const other = await run('sim', 'run2', ...seeds, '--report', file('whole.json'));
     expect(other).toMatchObject({
       code: 2,

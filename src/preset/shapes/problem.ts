@@ -47,7 +47,7 @@ export function quote(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value)) return `a list of ${value.length} ${value.length === 1 ? 'item' : 'items'}`;
   if (typeof value === 'object') return 'a mapping (key: value)';
-  const text = JSON.stringify(value) ?? String(value);
+  const text = JSON.stringify(typeof value === 'string' ? value.toWellFormed() : value) ?? String(value);
   return text.length > 60 ? `${text.slice(0, 56)}..."` : text;
 }
 

@@ -1,4 +1,4 @@
-/** Refuses a user's module that has undecodable bytes outside its comments. Node.js would replace them without a word. */
+/** Refuses a user's module that has undecodable bytes outside its comments. Node.js would silently replace them. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type Comment, tokenizer } from 'acorn';

@@ -1,4 +1,4 @@
-/** A negative control: the nodes of a log with fixed timeouts. They measure no round trips, and limit no bytes in flight. */
+/** A negative control: the nodes of a log with fixed timeouts. They measure no round trips, and have no windows. */
 import { update } from '../../../../src/collections/update.js';
 import { type Ballot, compareBallots, isSameBallot } from '../../../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../../../src/paxos/effect.js';
