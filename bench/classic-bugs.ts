@@ -1,27 +1,42 @@
 /**
- * Counts the seeds with which `hunt` finds each classic bug of Paxos within its default minute, beside another build:
- * `npm run bench -- classic-bugs OTHER/dist/main.js [SEEDS] [OTHER_SEEDS] [FILTER]`. A miss takes the whole minute, so
- * the other build may get fewer seeds. The shrinking is left out; hunt.ts measures that.
+ * Counts the seeds with which `hunt` finds each planted bug of Paxos within its default minute:
+ * `npm run bench -- classic-bugs [SEEDS] [FILTER]`. FILTER selects the rows that contain it, also among the rare bugs,
+ * which are otherwise left out: a miss takes the whole minute. The shrinking is left out too; hunt.ts measures that.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { classicBugs } from '../test/guests/hunt/fixtures/classic-bugs.js';
 import { median, print } from './figures.js';
 
-const [, , root = '', other, seedCount = '5', otherSeedCount = seedCount, filter = ''] = process.argv;
-if (other === undefined) {
-  process.stderr.write('bench: expected the path of another build, as in "classic-bugs ../old/dist/main.js"\n');
+const [, , root = '', seedCount = '5', filter = ''] = process.argv;
+if (!/^[1-9]\d*$/.test(seedCount)) {
+  process.stderr.write(`bench: expected a number of seeds, as in "classic-bugs 5", found "${seedCount}"\n`);
   process.exit(2);
 }
 
+/** `bug` has the program's arguments, separated by spaces. */
+type Row = { readonly nodeCount: number; readonly program: string; readonly bug: string };
+type Result = { readonly isFound: boolean; readonly seconds: number };
+
+const synodRow = (bug: string): Row => ({ nodeCount: 3, program: 'synod.py', bug });
+const usualRows = [
+  ...[3, 5].flatMap((nodeCount) =>
+    ['student.py', 'student.mjs'].flatMap((program) => classicBugs.map((bug) => ({ nodeCount, program, bug }))),
+  ),
+  ...['late-promise', 'round-in-memory'].map(synodRow),
+];
+const rareRows = [
+  'one-ballot-field',
+  'learn-own-vote',
+  'stale-accepted',
+  'resend count-twice',
+  'learners tally-by-value',
+].map(synodRow);
+
 // The command python3 may be a slow wrapper, and starting the processes is most of a schedule's cost.
 const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim();
-const programs = [
-  [python, 'student.py'],
-  [process.execPath, 'student.mjs'],
-] as const;
 
 /** Interrupts `hunt` when its progress line first names the violated property, which is when the shrinking begins. */
 const interrupter = `process.stderr.isTTY = true;
@@ -31,13 +46,21 @@ const interrupter = `process.stderr.isTTY = true;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-bench-'));
 
-type Result = { readonly isFound: boolean; readonly seconds: number };
-
-function hunt(build: string, words: readonly string[], seed: number): Result {
-  const preload = ['--import', `data:text/javascript,${encodeURIComponent(interrupter)}`];
-  const options = ['--json', '--seed', String(seed), '--out', join(folder, 'found.txt')];
+function hunt({ nodeCount, program, bug }: Row, seed: number): Result {
+  const main = ['--import', `data:text/javascript,${encodeURIComponent(interrupter)}`, join(root, 'dist/main.js')];
+  const options = [
+    '--json',
+    '--seed',
+    String(seed),
+    '--node-count',
+    String(nodeCount),
+    '--out',
+    join(folder, 'found.txt'),
+  ];
+  const bin = program.endsWith('.py') ? python : process.execPath;
+  const words = ['--bin', bin, '--', join(root, 'test/guests/hunt/fixtures', program), ...bug.split(' ')];
   const sinceMs = performance.now();
-  const { stdout } = spawnSync(process.execPath, [...preload, build, 'hunt', ...options, ...words], {
+  const { stdout } = spawnSync(process.execPath, [...main, 'hunt', ...options, ...words], {
     encoding: 'utf8',
     env: { ...process.env, TERM: 'xterm' },
   });
@@ -45,27 +68,17 @@ function hunt(build: string, words: readonly string[], seed: number): Result {
   return { isFound: violation?.property === 'agreement', seconds: (performance.now() - sinceMs) / 1_000 };
 }
 
-function measure(build: string, words: readonly string[], count: string): string {
-  const results = Array.from({ length: Number(count) }, (_, at) => hunt(build, words, at + 1));
+function measure(row: Row): string {
+  const results = Array.from({ length: Number(seedCount) }, (_, at) => hunt(row, at + 1));
   const times = results.map(({ isFound, seconds }) => (isFound ? seconds.toFixed(1) : 'missed')).join(', ');
   const middle = median(results.map(({ seconds }) => seconds)).toFixed(1);
-  return `${results.filter(({ isFound }) => isFound).length} of ${count}, median ${middle} s (${times})`;
+  return `${results.filter(({ isFound }) => isFound).length} of ${seedCount}, median ${middle} s (${times})`;
 }
 
 try {
-  for (const nodeCount of ['3', '5']) {
-    for (const [bin, program] of programs) {
-      for (const bug of classicBugs) {
-        const row = `${nodeCount} nodes ${program} ${bug}`;
-        if (!row.includes(filter)) continue;
-        const file = join(root, 'test/guests/hunt/fixtures', program);
-        const words = ['--bin', bin, '--node-count', nodeCount, '--', file, bug];
-        const own = measure(join(root, 'dist/main.js'), words, seedCount);
-        print(
-          `${row}: ${own}${otherSeedCount === '0' ? '' : ` beside ${measure(resolve(other), words, otherSeedCount)}`}`,
-        );
-      }
-    }
+  for (const row of filter === '' ? usualRows : [...usualRows, ...rareRows]) {
+    const name = `${row.nodeCount} nodes ${row.program} ${row.bug}`;
+    if (name.includes(filter)) print(`${name}: ${measure(row)}`);
   }
 } finally {
   rmSync(folder, { recursive: true });

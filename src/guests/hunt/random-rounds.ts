@@ -12,26 +12,26 @@ const percents = {
   /** The rounds restart nodes. Otherwise only stray steps do, and retries that nothing else brings about. */
   hasRestarts: 50,
   /** A second rival is asked before the first round, and so has not yet seen the first ballot. */
-  earlyRival: 80,
+  earlyRival: 40,
   /** A stuck rival gets the replies that were held back, before it has to try again. */
   heldReplies: 85,
   /** It tries again because it is restarted, and not on its timer. */
   retryByRestart: 80,
   /** A wave reaches the groups in any order. Otherwise it begins with the rival's own. */
-  anyOrder: 10,
+  anyOrder: 15,
   /** It reaches the previous rival before the third one. */
   previousFirst: 15,
   /** One more request arrives that a wave has left out. */
-  lateRequest: 30,
+  lateRequest: 25,
   /** One more message arrives that a node has sent to a third one. */
-  aside: 15,
+  aside: 45,
   /** One more stray step comes before a round. */
-  strayStep: 25,
+  strayStep: 15,
   /** A stray step is a restart, or else a client's request. All others are deliveries. */
   strayRestart: 10,
   strayAsk: 10,
   /** The next turn goes to the third rival, and not back to the previous one. */
-  thirdRival: 65,
+  thirdRival: 75,
   /** One more round is played, though a rival has decided. */
   roundAfterDecision: 10,
   /** After the contest, the announcements of the decision arrive. */
@@ -57,24 +57,24 @@ type Phase = {
 };
 
 const firstPhase: Phase = {
-  lateReplies: 25,
+  lateReplies: 45,
   everybody: 90,
   majority: 90,
-  replies: 90,
-  surplusReplies: 40,
-  restartRival: 55,
-  restartOther: 15,
+  replies: 85,
+  surplusReplies: 20,
+  restartRival: 80,
+  restartOther: 10,
   handOver: 10,
 };
 
 const secondPhase: Phase = {
   lateReplies: 85,
   everybody: 10,
-  majority: 30,
+  majority: 25,
   replies: 90,
-  surplusReplies: 15,
-  restartRival: 15,
-  restartOther: 25,
+  surplusReplies: 35,
+  restartRival: 30,
+  restartOther: 80,
   handOver: 90,
 };
 

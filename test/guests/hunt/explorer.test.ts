@@ -55,14 +55,14 @@ test('a plan does not depend on schedules that may still be running', () => {
     expect(explorer.plan(schedule).beginning).toEqual([]);
 });
 
-test('consensus is mostly played in rounds, but a quarter of the new ones stay random, some with an outage', () => {
+test('consensus is mostly played in rounds, but about a sixth of the new ones stay random, some with an outage', () => {
   const explorer = new Explorer({ seed: 1, workload: 'consensus', faults: [] });
   explorer.learn(1, [prepare]);
   const plans = Array.from({ length: 7_000 }, (_, place) => explorer.plan(100 + place));
   const fresh = plans.filter(({ beginning }) => beginning.length === 0);
   const random = fresh.filter(({ hasRounds }) => !hasRounds);
-  expect(random.length / fresh.length).toBeGreaterThanOrEqual(1 / 4);
-  expect(random.length / fresh.length).toBeLessThan(1 / 2);
+  expect(random.length / fresh.length).toBeGreaterThanOrEqual(1 / 7);
+  expect(random.length / fresh.length).toBeLessThan(1 / 4);
   expect(new Set(random.map(({ hasOutage }) => hasOutage))).toEqual(new Set([true, false]));
 });
 
