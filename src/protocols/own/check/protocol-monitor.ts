@@ -56,10 +56,9 @@ export class ProtocolMonitor implements RunMonitor {
     private readonly protocol: UserProtocol,
     private readonly runUserCode: RunUserCode,
     private readonly output: MonitorOutput,
-    /** What the file has printed while it was loaded, and what the loader has to say about it. */
+    /** What the file has printed while it was loaded. */
     private readonly loading: {
       readonly printed: readonly string[];
-      readonly warnings: readonly string[];
       readonly lacksReturn?: LacksReturn;
     } | null = null,
     /** See `GoalFindings`. */
@@ -132,7 +131,7 @@ export class ProtocolMonitor implements RunMonitor {
     this.#goal = new GoalFindings(run, this.protocol, (finding) => this.#report(finding), this.fairFromMs);
     this.#goal.note({ type: 'checks', invariants, hasGoal, requests: requestCountOf(requestListsOf(this.protocol)) });
     if (modelOf(this.protocol) !== null) this.#goal.note({ type: 'model' });
-    for (const text of [...(this.loading?.warnings ?? []), ...protocolWarnings(this.protocol)]) this.#warn(text);
+    for (const text of protocolWarnings(this.protocol)) this.#warn(text);
     this.#print(this.loading?.printed ?? []);
   }
 

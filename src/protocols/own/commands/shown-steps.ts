@@ -25,7 +25,7 @@ export async function takeStepsToShow(name: string, loaded: LoadedProtocol, reco
   const preset = { ...start.preset, pace: 'full' } as const;
   // The last record ends the run, and belongs to no step.
   const counts = recordCounts.map((count) => Math.min(count, run.records.length - 1));
-  const remarks = [...notes, ...loaded.warnings, ...run.warnings];
+  const remarks = [...notes, ...run.warnings];
   const differences = differencesOf(protocol, schedule, taken);
   const wordsOf = (difference: Difference): string => differenceWords(difference, run.configuration);
   const changes = differences.map((each) => asSentence(`${placeOf(each)}: ${wordsOf(each)}`));
