@@ -49,8 +49,9 @@ type Phase = {
   readonly replies: number;
   /** They go on arriving after the rival has reacted. */
   readonly surplusReplies: number;
-  /** After the wave, the rival is restarted. The same is then drawn for each other one. */
+  /** After the wave, the rival is restarted. Its next requests may still arrive, late. */
   readonly restartRival: number;
+  /** Drawn for each other rival. Its next ballot then needs no timer, and has a new value. */
   readonly restartOther: number;
   /** The next round is another rival's. */
   readonly handOver: number;

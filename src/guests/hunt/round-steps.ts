@@ -93,17 +93,15 @@ export class RoundSteps {
 
   /** Does nothing if the schedule may not kill, or if no client is left to ask the new process. */
   async restart(node: string): Promise<void> {
-    const { play, shouldStop } = this.#options;
-    if (shouldStop() || this.#freeClientCount() === 0 || !(await play({ type: 'kill', node }))) return;
+    if (this.#freeClientCount() === 0 || !(await this.#perform({ type: 'kill', node }))) return;
     this.#askers.delete(node);
     this.#leaveOut(this.#requestsOf(node));
-    await play({ type: 'restart', node });
-    await this.#serve();
+    await this.#perform({ type: 'restart', node });
   }
 
   /**
-   * Gets a node to send requests, unless it has some or has decided. A stuck program sends again on a timer, for another
-   * client, or after a restart.
+   * Gets a node to send requests, unless it has some or has decided. A stuck program sends again on a timer, for
+   * another client, or after a restart.
    */
   async makeSend(node: string): Promise<void> {
     while (this.isStuck(node) && this.#waitCount < waitsMax)
@@ -122,7 +120,7 @@ export class RoundSteps {
     this.#leaveOut(requests.filter(({ to }) => !receivers.includes(to)));
     for (const receiver of receivers) {
       for (const request of requests.filter(({ to }) => to === receiver)) {
-        const reactions = await this.deliver(request);
+        const reactions = await this.#deliver(request);
         if (reactions.some(({ to }) => to === node)) break;
       }
     }
@@ -136,11 +134,11 @@ export class RoundSteps {
   }
 
   async deliverReplies(node: string): Promise<void> {
-    for (const reply of this.repliesTo(node)) if (this.isAsked(node)) await this.deliver(reply);
+    for (const reply of this.repliesTo(node)) if (this.isAsked(node)) await this.#deliver(reply);
   }
 
   async deliverAll(messages: readonly InFlight[]): Promise<void> {
-    for (const message of messages) await this.deliver(message);
+    for (const message of messages) await this.#deliver(message);
   }
 
   async deliverAny(messages: readonly InFlight[]): Promise<void> {
@@ -149,16 +147,16 @@ export class RoundSteps {
 
   /** Delivers replies to a node until it reacts or answers. */
   async deliverUntilReaction(replies: readonly InFlight[]): Promise<void> {
-    for (const reply of replies) if (!this.isAsked(reply.to) || (await this.deliver(reply)).length > 0) return;
+    for (const reply of replies) if (!this.isAsked(reply.to) || (await this.#deliver(reply)).length > 0) return;
   }
 
   /** Returns the receiver's reactions. */
-  async deliver(message: InFlight): Promise<readonly InFlight[]> {
+  async #deliver(message: InFlight): Promise<readonly InFlight[]> {
     const { cluster, deciders } = this.#options;
     const isReply = this.#kindOf(message) === 'reply';
     const deciderCount = deciders.size;
     const before = new Set(cluster.inFlight);
-    // Of two equal messages, the cluster takes the older. This one may therefore stay in flight.
+    // Of two equal messages, the cluster takes the older. If this one stays in flight, no wave must take it again.
     if (!isReply) this.#leaveOut([message]);
     await this.#perform(deliveryOf(message));
     const reactions = cluster.inFlight.filter((each) => each.from === message.to && !before.has(each));

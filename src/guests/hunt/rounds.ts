@@ -12,9 +12,11 @@ import { playScriptedRounds } from './scripted-rounds.js';
 
 export const roundsNodesMin = 3;
 /** A script finds its bug within a few tries. Random rounds need many more, and so get the larger share. */
-const scriptedPercent = 35;
+const scriptedPercent = 40;
 /** After the contest, a rival gets this many rounds to decide: enough for a refused ballot and a whole one. */
 const lastRoundsMax = 5;
+/** It may be restarted first, and must then go by what it has saved during the contest. */
+const lastRestartPercent = 25;
 
 export async function playRounds(options: RoundsOptions): Promise<void> {
   const steps = new RoundSteps(options);
@@ -37,6 +39,8 @@ async function letAllDecide(steps: RoundSteps, groups: Groups): Promise<void> {
   for (const [rival] of groups) await steps.deliverReplies(rival);
   for (const group of steps.shuffled(groups)) {
     const [rival] = group;
+    if (steps.hasDecided(rival)) continue;
+    if (steps.chance(lastRestartPercent)) await steps.restart(rival);
     // A node that knows the decision may simply pass it on, so it comes last.
     const others = steps
       .shuffled(groups.filter((each) => each !== group))

@@ -1,6 +1,6 @@
 /**
- * Contests that follow a script, for the classic mistakes in Paxos. The rivals of the two sides each play the two phases
- * of a ballot. Their majorities overlap only in the middle, unless a script says otherwise.
+ * Contests that follow a script, for the classic mistakes in Paxos. The rivals of the two sides each play the two
+ * phases of a ballot. Their majorities overlap only in the middle, unless a script says otherwise.
  */
 import type { Group, Groups, RoundSteps } from './round-steps.js';
 
@@ -61,6 +61,7 @@ async function retryBeforeReplies(contest: Contest): Promise<void> {
   await playSides(contest, [low, low]);
 }
 
+/** Plays one round for each entry, which reaches that side and the middle. */
 async function playSides({ steps, middle }: Contest, sides: readonly Group[]): Promise<void> {
   for (const side of sides) await steps.playRound(side[0], steps.majorityOf([side, middle]));
 }

@@ -33,9 +33,20 @@ test.each<Bug>(['late-promise', 'round-in-memory'])('%s, which no script shows, 
   expectFound({ bug, style: 'synod', nodeCount: 3 }, 150),
 );
 
-repeatTest<[Bug, Style, number]>([['same-ballot', 'timer', 30]])(
-  '%s is found in the style %s within %i schedules',
-  (bug, style, scheduleCount) => expectFound({ bug, style, nodeCount: 3 }, scheduleCount),
+repeatTest<[Bug, Style, number]>([
+  ['same-ballot', 'timer', 30],
+  ['zero-is-nothing', 'timer', 30],
+  ['promise-lost-on-load', 'timer', 100],
+  ['prepare-clears-vote', 'timer', 150],
+  ['keeps-first-vote', 'timer', 200],
+  ['one-ballot-field', 'refusal', 100],
+  ['one-ballot-field', 'timer', 400],
+  ['learns-own-vote', 'refusal', 200],
+  ['vote-ballot-not-saved', 'synod', 400],
+  ['counts-twice', 'resends', 500],
+  ['tally-by-value', 'local-learners', 500],
+])('%s is found in the style %s within %i schedules', (bug, style, scheduleCount) =>
+  expectFound({ bug, style, nodeCount: 3 }, scheduleCount),
 );
 
 repeatTest<Bug>(['stale-promise', 'late-promise'])('%s is found without faults', (bug) =>
