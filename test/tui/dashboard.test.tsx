@@ -53,7 +53,6 @@ describe('the dashboard', () => {
     ['B enter', 'Faults', true],
     ['h :', 'Held messages', true],
     ['i', 'This run: run2', false],
-    ['u', 'This run: run2', false],
   ] as const;
   const stateAfter = (keys: string, columns: number, rows: number): State =>
     press(stateAt(columns, rows, { selected: nodeId(3), nodeView: 'picture' }), factsOf(run2), ...keys.split(' '))

@@ -26,8 +26,8 @@ export function doubtText(doubt: Doubt): string {
     case 'leftovers':
       return (
         `two new clusters were asked for ${leftoverTestValues.join(' and ')}, and both answered ` +
-        `${shortenedText(doubt.value)}: the program reads files left over from an earlier run, or has a fixed answer. ` +
-        'Keep its files under a relative path, such as "state.json"'
+        `${shortenedText(doubt.value)}: the program reads files left over from an earlier run, ` +
+        'or has a fixed answer. Keep its files under a relative path, such as "state.json"'
       );
     case 'flood':
       return (
@@ -58,8 +58,8 @@ const backlogText = ({ deliveredCount, inFlightCount }: Doubt & { readonly kind:
   inFlightCount < backlogMin
     ? ''
     : `. The search delivered ${formatThousands(deliveredCount)} messages, one at a time, and ` +
-      `${formatThousands(inFlightCount)} more were waiting: a timer that runs out faster than that stops all progress, ` +
-      'so let timers run for 50 ms or more';
+      `${formatThousands(inFlightCount)} more were waiting: a timer that runs out faster than that ` +
+      'stops all progress, so let timers run for 50 ms or more';
 
 type FailureSource = { readonly own: HuntedCommand; readonly file: string; readonly seed: number };
 

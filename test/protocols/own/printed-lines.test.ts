@@ -1,4 +1,8 @@
-/** What a protocol file prints goes to the log. */
+/**
+ * What a protocol file prints goes to the log.
+ *
+ * @module-tag slow
+ */
 import { expect, test, vi } from 'vitest';
 import { simulate } from '../../../src/library.js';
 import type { Protocol } from '../../../src/library/paxos-tui.js';
@@ -13,7 +17,7 @@ function run(protocol: object, seeds?: number) {
   }
 }
 
-test('what nodes and checks print becomes the log, and does not make a search differ', { tags: 'slow' }, () => {
+test('what nodes and checks print becomes the log, and does not make a search differ', () => {
   let count = 0;
   const print = (method: 'log' | 'error', text: string, ...numbers: number[]): boolean => {
     Reflect.apply(Reflect.get(console, method), console, [text, ...numbers]);
