@@ -103,6 +103,29 @@ test.concurrent.each([
   expect([result.code, result.stdout]).toEqual([code, expect.stringMatching(report)]);
 });
 
+test.concurrent('a program that keeps its decision beside its script gets no mark', async () => {
+  const keep = "const fs = require('node:fs'), file = __filename + '.state'; ";
+  const once = 'if (!fs.existsSync(file)) fs.writeFileSync(file, String(body.value)); ';
+  const file = submit('ann.cjs', nodeWith(`${keep}${once}decide(Number(fs.readFileSync(file)))`));
+  const { code, stdout } = await grade(file, '--node-count', '1');
+  expect([code, stdout]).toEqual([4, expect.stringMatching(/^ann\.cjs +unknown +- .*both answered 1000001: /ms)]);
+  expect(await run('hunt', '--bin', file)).toMatchObject({ code: 3, stderr: expect.stringContaining('relative path') });
+});
+
+test('a flood is refused, in a search and in a replay', async () => {
+  const beats = `JSON.stringify({ src: dest, dest, body: { type: 'beat' } }).concat('\\n').repeat(1_000)`;
+  const file = submit('flood.cjs', nodeWith(`const beat = () => process.stdout.write(${beats}, beat); beat();`));
+  const refusal = { code: 3, stderr: expect.stringContaining('more than 100,000 messages were in flight') };
+  expect(await run('hunt', '--bin', file, '--node-count', '1')).toMatchObject(refusal);
+  const steps = [
+    'cluster nodes=1 workload=consensus',
+    'ask c1->n0 {"type":"propose","value":0}',
+    ...Array(200).fill('wait'),
+  ];
+  writeFileSync(`${file}.txt`, steps.join('\n'));
+  expect(await run('hunt', '--bin', file, '--replay', `${file}.txt`)).toMatchObject(refusal);
+});
+
 test('an interrupted search leaves no program behind, and has no result', async () => {
   const program = start(['grade', '-w', 'consensus', '--only', 'hunt', submit('ann.mjs', paxosWith('correct'))]);
   await until(() => program.left().length > 5, { wanted: 'the processes of two clusters', seen: program.stderr });
