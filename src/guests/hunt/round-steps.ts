@@ -12,7 +12,7 @@ export type RoundsOptions = Outage & {
   readonly deciders: ReadonlySet<string>;
 };
 
-/** Nodes that mostly get the same messages. Only the first, the rival, is asked to propose. */
+/** Nodes that mostly get the same messages. The first, the rival, is asked to propose. */
 export type Group = readonly [rival: string, ...followers: string[]];
 
 /** All nodes, in three groups. The two sides are minorities, and either is a majority together with the middle. */
@@ -152,7 +152,9 @@ export class RoundSteps {
 
   /** Returns the receiver's reactions. */
   async #deliver(message: InFlight): Promise<readonly InFlight[]> {
-    const { cluster, deciders } = this.#options;
+    const { cluster, deciders, shouldStop } = this.#options;
+    // After a flood, the callers still have thousands of messages, and looking at each would block for minutes.
+    if (shouldStop()) return [];
     const isReply = this.#kindOf(message) === 'reply';
     const deciderCount = deciders.size;
     const before = new Set(cluster.inFlight);

@@ -23,7 +23,7 @@ export const scheduleMsFor = (longestPauseMs: number): number => Math.max(5_000,
 export type Timing = {
   /** Whether waits may be cut short, as in a search. A failure that rests on this is only a suspicion. */
   mayGuess: boolean;
-  /** Whether a step waits for its missing message all the same, as in a replay. */
+  /** Whether a step waits for a retry all the same, if its message is missing. */
   readonly isPatient?: boolean;
   /**
    * The longest pause so far, from when all programs were idle until one of them sent a message on its own. It is 0 if
@@ -64,4 +64,7 @@ export const guessedSettleMs = ({ mayGuess, longestSettleMs }: Timing): number =
  * Returns how long to allow for a timer that nobody has seen yet. In a replay, a step may need one that happened to
  * run out between two steps of the search. A slower timer has a `wait` in the schedule.
  */
-export const unseenTimerMs = ({ mayGuess, isPatient = false }: Timing): number => (mayGuess && !isPatient ? 0 : 1_000);
+export function unseenTimerMs({ mayGuess, isPatient }: Timing): number {
+  if (isPatient === true) return retryMsMax;
+  return mayGuess ? 0 : 1_000;
+}
