@@ -65,7 +65,7 @@ test.each<[string, Protocol]>([
   ['two-phase commit', twoPhaseCommit],
 ])('the search finds nothing in %s', (_name, protocol) => {
   const { verdict, expectation } = simulate({ protocol, seeds: `${testSeed()}..${testSeed(5)}` });
-  expect([verdict.text, expectation.holds]).toEqual(['no property was violated', true]);
+  expect([verdict.holds, expectation.holds]).toEqual([true, true]);
 });
 
 test('simulate returns the first failing seed, shrunk, with the states that break the invariant', () => {
