@@ -12,7 +12,7 @@ import { playScriptedRounds } from './scripted-rounds.js';
 
 export const roundsNodesMin = 3;
 /** A script finds its bug within a few tries. Random rounds need many more, and so get the larger share. */
-const scriptedPercent = 40;
+const scriptedPercent = 45;
 /** After the contest, a rival gets this many rounds to decide: enough for a refused ballot and a whole one. */
 const lastRoundsMax = 5;
 /** It may be restarted first, and must then go by what it has saved during the contest. */

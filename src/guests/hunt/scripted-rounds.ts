@@ -10,7 +10,14 @@ type Contest = { readonly steps: RoundSteps; readonly low: Group; readonly high:
 /** Most programs break a tie between ballots by the node's name, and let the later name win. */
 const laterNameWinsPercent = 85;
 
-const scripts = [restartAfterPromise, restartAfterVote, overtakeLowBallot, voteWithoutPromise, retryBeforeReplies];
+const scripts = [
+  restartAfterPromise,
+  restartAfterVote,
+  overtakeLowBallot,
+  voteWithoutPromise,
+  retryBeforeReplies,
+  resendToMinority,
+];
 
 export async function playScriptedRounds(steps: RoundSteps, groups: Groups, names: readonly string[]): Promise<void> {
   const [one, other, middle] = groups;
@@ -59,6 +66,16 @@ async function retryBeforeReplies(contest: Contest): Promise<void> {
   await steps.deliverReplies(high[0]);
   await steps.makeSend(low[0]);
   await playSides(contest, [low, low]);
+}
+
+/** Only its own side gets the low rival's `accept`, and gets it again after a timeout. Its votes must count once. */
+async function resendToMinority(contest: Contest): Promise<void> {
+  const { steps, low, high } = contest;
+  await playSides(contest, [low]);
+  await steps.playRound(low[0], low);
+  await steps.playRound(low[0], low);
+  await steps.deliverReplies(low[0]);
+  await playSides(contest, [high, high]);
 }
 
 /** Plays one round for each entry, which reaches that side and the middle. */

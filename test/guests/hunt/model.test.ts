@@ -43,7 +43,7 @@ repeatTest<[Bug, Style, number]>([
   ['one-ballot-field', 'timer', 400],
   ['learns-own-vote', 'refusal', 200],
   ['vote-ballot-not-saved', 'synod', 400],
-  ['counts-twice', 'resends', 500],
+  ['counts-twice', 'resends', 100],
   ['tally-by-value', 'local-learners', 500],
 ])('%s is found in the style %s within %i schedules', (bug, style, scheduleCount) =>
   expectFound({ bug, style, nodeCount: 3 }, scheduleCount),
