@@ -86,6 +86,19 @@ test.each([
   );
 });
 
+test.each([
+  ['its title', '# Café\nrun run3\nuntil chosen\nOne.', 1],
+  ['a title that looks like a comment', '# #paxos café\nrun run3\nuntil chosen\nOne.', 1],
+  ['a title below the text', 'run run3\nuntil chosen\n#1 rule.\n# Café', 4],
+  ['text that begins with #1', '# Talk\nrun run3\nuntil chosen\n#1 is café', 4],
+  ['comments', '# Talk\n#1 café\nrun run3\nuntil chosen\n# café\nOne.', null],
+])('a lecture with Latin-1 in %s', async (_, text, line) => {
+  const file = path.join(folder, 'latin.txt');
+  writeFileSync(file, text, 'latin1');
+  const result = line === null ? { ok: true } : { reason: expect.stringContaining(`txt:${line}: expected UTF-8`) };
+  expect(await readLecture(file, installation)).toMatchObject(result);
+});
+
 async function lectureOf(text: string) {
   const file = path.join(folder, 'mine.txt');
   writeFileSync(file, text);

@@ -36,14 +36,3 @@ test('--write leaves a file alone whose comment cannot be decoded, but keeps a v
   expect((await runHere('scenario', file, '--write')).code).toBe(0);
   expect(readFileSync(file, 'utf8')).toMatch(/^# \uFFFD\n.*c5 is asked to propose \uFFFD\n/s);
 });
-
-test.each([
-  ['its title', '# Café\nrun run3\n', 1],
-  ['text that begins with #1', '# Talk\nrun run3\nuntil chosen\n#1 is café\n', 4],
-  ['a comment', '# Talk\n# café\nrun run3\n', null],
-])('a lecture with Latin-1 in %s', (_, lecture, line) => {
-  const file = path.join(folder, 'lecture.txt');
-  writeFileSync(file, Buffer.from(lecture, 'latin1'));
-  const result = line === null ? { ok: true } : { reason: `line ${line}: ${undecodableReason}` };
-  expect(readScenarioText(file, 'lecture')).toMatchObject(result);
-});
