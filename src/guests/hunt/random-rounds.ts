@@ -142,10 +142,10 @@ export class RandomRounds {
   async #playPhase(rival: string, phase: Phase): Promise<void> {
     const steps = this.#steps;
     if (steps.chance(phase.lateReplies)) await steps.deliverReplies(rival);
-    const late = steps.repliesTo(rival);
+    const late = new Set(steps.repliesTo(rival));
     await steps.playWave(rival, this.#chooseReceivers(phase));
     if (!steps.chance(phase.replies)) return;
-    const replies = steps.repliesTo(rival).filter((each) => !late.includes(each));
+    const replies = steps.repliesTo(rival).filter((each) => !late.has(each));
     if (steps.chance(phase.surplusReplies)) await steps.deliverAll(replies);
     else await steps.deliverUntilReaction(replies);
   }

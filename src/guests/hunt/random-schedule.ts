@@ -116,6 +116,7 @@ export async function playRandomSchedule(
     await playRounds({ cluster, random, play, requestTo, shouldStop, deciders });
     if (deciders.size > 0) return played;
   }
+  if (cluster.isOver) return played;
   const planRequest = (due: number, node?: string): void => {
     planned.push({ due, command: () => requestTo(node) });
   };
