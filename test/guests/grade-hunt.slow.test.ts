@@ -77,11 +77,12 @@ test.concurrent('a node that hangs at each restart does not pass, even if the ti
   const lock =
     "const fs = require('node:fs'); " +
     "if (fs.existsSync('lock')) process.stdin.resume(); else { fs.writeFileSync('lock', '');";
-  const file = submit('hangs.cjs', `${lock} ${forgetful} }`);
+  // Each process answers differently, so none is reused. A reused one would have no lock.
+  const node = nodeWith("reply({ type: 'propose_ok', value: (decided ??= body.value), pid: process.pid })");
+  const file = submit('hangs.cjs', `${lock} ${node} }`);
   const { stdout } = await grade(file, '--only', 'hunt', '--node-count', '1', '--time-limit', '28');
-  // Where only a few clusters run at once, there is time to confirm the failure. A reused process has no lock, so it
-  // restarts and forgets its decision, and the replay of that hangs.
-  expect(stdout).toMatch(/^hangs\.cjs +(?:unknown|FAILED) .*(?:"init"|its replay did not finish)/ms);
+  // Where only a few clusters run at once, there is time to confirm the failure.
+  expect(stdout).toMatch(/^hangs\.cjs +(?:unknown|FAILED) .*"init"/ms);
 });
 
 test.concurrent('a search without time is unknown, and no failure', async () => {

@@ -21,6 +21,7 @@ const world = vi.hoisted(() => ({
   runCount: 0,
   runMs: 0,
   nowMs: 0,
+  busyMs: 0,
   signal: null as string | null,
   interrupt: () => {},
   folder: '',
@@ -40,7 +41,7 @@ vi.mock('../../../src/cluster/run/run-folder.js', async (original) => ({
 vi.mock('../../../src/guests/programs/machine-load.js', async (original) => ({
   ...(await original<object>()),
   createProcessorReader: () => () => null,
-  measureOtherLoad: async () => ({ busyMs: 0, passedMs: 1_000 }),
+  measureOtherLoad: async () => ({ busyMs: world.busyMs, passedMs: 9_000 }),
 }));
 vi.mock('../../../src/cli/basics/interruption.js', () => ({
   reportInterruption: () => 130,
@@ -111,6 +112,7 @@ beforeEach(async () => {
     runCount: 0,
     runMs: 500,
     nowMs: 0,
+    busyMs: 0,
     signal: null,
     folder,
   });
@@ -217,13 +219,35 @@ test.each<[string, End[], string, RegExp]>([
   ['a suspicion', ['violates'], 'unknown', /its replay did not finish \(n0 violates\)/],
   ['a violation', ['violates', 'violates'], 'WRONG', /n0 violates/],
   ['an exit', ['exits', 'exits'], 'FAILED', /n0 exits/],
-  ['a late node', ['is late'], 'unknown', /n0 is late.*no time was left to try again/],
+  ['a late node', ['is late'], 'FAILED', /n0 is late/],
+  ['a node that stays late', ['is late', 'is late', 'is late'], 'FAILED', /n0 is late/],
 ])('the time limit of grade after %s', async (_, ends, label, text) => {
   world.endOf = from(50, ...ends, 'time limit');
   await grade();
   expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
   // An attempt that was discarded leaves no folder.
   expect(readdirSync(world.folder).some((name) => name.startsWith('hunt-'))).toBe(label !== 'unknown');
+});
+
+test('a late node on a busy machine is unknown, if no time is left to repeat the test', async () => {
+  Object.assign(world, { endOf: from(50, 'is late', 'time limit'), busyMs: 9_000 });
+  await grade();
+  expect([mark(), output]).toEqual(['unknown', expect.stringMatching(/n0 is late.*no time was left to try again/)]);
+});
+
+test('ctrl-c does not take back a node that stays late', async () => {
+  world.endOf = from(50, 'is late', 'is late', 'is late', 'signal');
+  expect([await grade(), mark()]).toEqual([130, 'FAILED']);
+});
+
+test.each<[End, string]>([
+  ['violates', 'WRONG'],
+  ['exits', 'FAILED'],
+  ['is late', 'ok'],
+])('if a node %s only in the check before the first test, grade says %s', async (end, label) => {
+  world.endOf = from(-1, end);
+  await grade();
+  expect(mark()).toBe(label);
 });
 
 test('after ctrl-c, the table and the CSV file have the violation, and name its schedule', async () => {

@@ -140,9 +140,9 @@ async function gradeSubmission({
       const refusal = test === tests[0] ? ((await prepared.whyUntestable?.(limits)) ?? null) : null;
       const attempt = refusal === null ? await runTest(test, prepared, limits) : unknownAttempt(refusal);
       const isInterrupted = interruption.receivedSignal() !== null;
-      // A test that was cut short has no result, unless it has already seen a violation or an exit.
-      if (isInterrupted && attempt?.state !== 'wrong' && attempt?.cause !== 'crash')
-        return { name, problem: gradingInterruptedText, results };
+      // A test that was cut short has no result, unless it has already seen what no retry would take back.
+      const hasResult = attempt?.state === 'wrong' || attempt?.cause === 'crash' || isFailedSearch(attempt);
+      if (isInterrupted && !hasResult) return { name, problem: gradingInterruptedText, results };
       const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt('no time was left for this test') : null);
       if (last === null)
         return {
@@ -173,6 +173,10 @@ const unknownAttempt = (reason: string): Attempt => ({
 });
 
 const noTimeAttempt = (reason: string): Attempt => unknownAttempt(`${reason}, so raise --time-limit`);
+
+/** A search tries a late node again by itself. Only on a busy machine is the test repeated. */
+const isFailedSearch = (attempt: Attempt | null): boolean =>
+  attempt?.state === 'failed' && attempt.schedule !== undefined;
 
 /** Runs a test, if necessary several times. Returns null if the time limit was reached before there was a result. */
 async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: TestLimits): Promise<Attempt | null> {
@@ -211,7 +215,7 @@ async function runTest(test: GradeTest, prepared: PreparedSubmission, limits: Te
   // A search that was cut short does not make up for the failure before it.
   const isOpen =
     last !== null && shouldStop() && (last.state === 'passed' ? doubt !== null : !isConclusiveCause(last.cause));
-  if (!isOpen) return last;
+  if (!isOpen || isFailedSearch(last)) return last;
   removeRecording();
   if (doubt === null) return null;
   return { ...noTimeAttempt(`${doubt}; no time was left to try again`), remarks: last.remarks };

@@ -13,6 +13,7 @@ import {
   createProcessorReader,
   type Doubt,
   type FailedOutcome,
+  type FailedSchedule,
   Hunt,
   type HuntOutcome,
   MachineLoad,
@@ -38,6 +39,8 @@ export type HuntTest = {
   readonly faults: readonly HuntFault[];
   readonly seed: number;
   readonly remarks: readonly string[];
+  /** A violation or an exit that the check for leftovers has seen before the first test. It may not happen again. */
+  knownFailure?: FailedSchedule;
 };
 
 const searchMs = 60_000;
@@ -74,6 +77,7 @@ export async function leftoversReason(
 ): Promise<string | null> {
   const check = (hunt: Hunt): Promise<void> => hunt.checkForLeftovers(limits.shouldStop);
   const outcome = await outcomeAfter(check, { test, limits, installation });
+  if (outcome.kind === 'failed' && !outcome.schedule.isLate) test.knownFailure = outcome.schedule;
   return outcome.kind === 'unknown' && outcome.doubt.kind === 'leftovers' ? printable(doubtText(outcome.doubt)) : null;
 }
 
@@ -86,7 +90,7 @@ async function outcomeAfter(
 ): Promise<HuntOutcome> {
   const plan = createHuntPlan(test.program, { ...silentRunOptions, seed: String(test.seed) });
   if (typeof plan === 'string') return { kind: 'not started', reason: plan, isLate: false };
-  const hunt = new Hunt({ plan, guardPath, programVersion, faults: test.faults });
+  const hunt = new Hunt({ plan, guardPath, programVersion, faults: test.faults, knownFailure: test.knownFailure });
   try {
     await Promise.race([use(hunt), limits.whenInterrupted]);
     return hunt.outcome(schedulesMin);
@@ -101,7 +105,7 @@ async function outcomeAfter(
 }
 
 async function search(hunt: Hunt, { shouldStop }: TestLimits): Promise<void> {
-  // The first check gave no mark for what else it saw, such as an exit.
+  // The first check may have got no answer, or a late one.
   await hunt.checkForLeftovers(shouldStop);
   if ((await hunt.watchHabits(shouldStop)) === null) return;
   const untilMs = performance.now() + searchMs;
