@@ -18,7 +18,7 @@ export type { HostedRunPlan } from './session/plan.js';
 export { inFlightMax } from './hunt/cluster-state.js';
 export type { Doubt, FailedOutcome, HuntOutcome } from './hunt/findings.js';
 export { type Habits, Hunt, leftoverTestValues } from './hunt/hunt.js';
-export { countKills, type FailedSchedule, type PlayedSchedule } from './hunt/played-schedule.js';
+export { countKills, type PlayedSchedule } from './hunt/played-schedule.js';
 export { timerMsMax } from './hunt/timing.js';
 export {
   type ReadSchedule,

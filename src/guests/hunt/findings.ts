@@ -40,6 +40,8 @@ export type HuntOutcome =
 export class Findings {
   /** The best failure that is certain. It is replaced only by one of the same or a better rank. */
   #failure: FailedSchedule | null = null;
+  /** The latest `#failure` that leftovers cannot explain. */
+  #ownFailure: FailedSchedule | null = null;
   #shrunk: FailedSchedule | null = null;
   /** The failures that a completed retry may clear. */
   readonly #suspects = new Set<FailedSchedule>();
@@ -103,6 +105,7 @@ export class Findings {
   /** Takes a failure as certain. */
   keep(failed: FailedSchedule): void {
     if (this.#failure === null || compareFailures(failed, this.#failure) < 0) this.#failure = failed;
+    if (this.#failure.failure.property !== 'validity') this.#ownFailure = this.#failure;
   }
 
   /** Prefers the result of the shrinking, since a shorter schedule that it has passed over may fail only by luck. */
@@ -122,7 +125,8 @@ export class Findings {
 
   refuse(refusal: Refusal): void {
     // To the checker, a value that is left over from another run looks invented.
-    if (refusal.kind === 'leftovers' && this.#failure?.failure.property === 'validity') this.#failure = null;
+    if (refusal.kind === 'leftovers' && this.#failure?.failure.property === 'validity')
+      this.#failure = this.#ownFailure;
     this.#refusal ??= refusal;
   }
 }

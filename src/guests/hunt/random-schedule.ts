@@ -116,7 +116,9 @@ export async function playRandomSchedule(
     await playRounds({ cluster, random, play, requestTo, shouldStop, deciders });
     if (deciders.size > 0) return played;
   }
-  if (cluster.isOver) return played;
+  const restartAll = async (): Promise<void> => {
+    for (const node of names) if (!cluster.isOver && !cluster.isUp(node)) await play({ type: 'restart', node });
+  };
   const planRequest = (due: number, node?: string): void => {
     planned.push({ due, command: () => requestTo(node) });
   };
@@ -129,7 +131,7 @@ export async function playRandomSchedule(
     planRequest(due);
   }
   // The commands taken over from an earlier schedule (`beginning`) may have killed a node without restarting it.
-  for (const node of names.filter((name) => !cluster.isUp(name))) await play({ type: 'restart', node });
+  await restartAll();
   const hasKill = faults.includes('kill') && isLucky(2);
   /**
    * In three schedules out of four, we spare a node while a client waits for its answer. Otherwise too few clients
@@ -221,7 +223,7 @@ export async function playRandomSchedule(
       if (!cluster.isOver && !isLucky(4)) await play({ type: 'lose', from, to, words });
   }
   if (isCut) {
-    for (const node of names) if (!cluster.isOver && !cluster.isUp(node)) await play({ type: 'restart', node });
+    await restartAll();
     const shouldStop = (): boolean => cluster.isOver || isOver() || isLate(1) || played.length >= outageCommandsMax;
     await playOutage({ cluster, random, play, requestTo, shouldStop });
     if (isOver()) return played;

@@ -93,6 +93,14 @@ test.each([
   expect(nameOf(findings)).toBe(name);
 });
 
+test('leftovers do not take back an exit that came before such a value', () => {
+  const findings = new Findings();
+  findings.add(exit);
+  findings.add(failing('validity', 'seen'));
+  findings.refuse({ kind: 'leftovers', value: '0' });
+  expect(nameOf(findings)).toBe('exit');
+});
+
 test('a failure without a kill is preferred, even if it is longer', () => {
   const findings = new Findings();
   findings.add(failing('agreement', 'no kill', { played: steps('ask', 'wait', 'deliver', 'ask') }));

@@ -250,6 +250,14 @@ test.each<[End, string]>([
   expect(mark()).toBe(label);
 });
 
+test.each<[End, number]>([
+  ['signal', 130],
+  ['time limit', 1],
+])('a violation in the check before the first test outlasts a %s in that check', async (end, code) => {
+  world.endOf = from(-1, 'violates', end);
+  expect([await grade(), mark(), output]).toEqual([code, 'WRONG', expect.stringMatching(/--replay \S+ann-hunt/)]);
+});
+
 test('after ctrl-c, the table and the CSV file have the violation, and name its schedule', async () => {
   world.endOf = from(20, 'violates', 'violates', 'signal');
   expect([await grade(), mark()]).toEqual([130, 'WRONG']);

@@ -164,6 +164,8 @@ export type PreparedSubmission = {
   readonly ok: true;
   /** Runs before the first test. Resolves to the reason why no test would mean anything, or to null. */
   whyUntestable?(limits: TestLimits): Promise<string | null>;
+  /** A failure that `whyUntestable` saw, and that no test has taken over. It counts for the last test. */
+  unreportedFailure?(limits: TestLimits): Attempt | null;
   /**
    * Starts an attempt at a test. Attempts count from 0, and later ones give the programs more time. Returns null if
    * there is no further attempt. Resolves to a cluster for `runAttempt`, or to the result if the test judges itself.

@@ -125,41 +125,42 @@ async function gradeSubmission({
     limit = setTimeout(resolve, limitMs);
   });
   const whenInterrupted = Promise.race([interruption.firstSignal, isOver]);
-  const isLate = (): boolean => performance.now() - sinceMs >= limitMs;
-  try {
+  const limitsOf = (test: GradeTest): TestLimits => ({
+    recordingFolder: options.recordings ?? null,
+    fileName: `${recordingPrefix}-${test.name}`,
+    whenInterrupted,
+    shouldStop: () => performance.now() - sinceMs >= limitMs || interruption.receivedSignal() !== null,
+  });
+  /** Resolves to the reason why the tests did not finish, or to null. */
+  const runTests = async (): Promise<string | null> => {
     for (const test of tests) {
-      if (interruption.receivedSignal() !== null) return { name, problem: gradingInterruptedText, results };
+      if (interruption.receivedSignal() !== null) return gradingInterruptedText;
       const beganMs = performance.now();
-      const shouldStop = (): boolean => isLate() || interruption.receivedSignal() !== null;
-      const limits = {
-        recordingFolder: options.recordings ?? null,
-        fileName: `${recordingPrefix}-${test.name}`,
-        whenInterrupted,
-        shouldStop,
-      };
+      const limits = limitsOf(test);
       const refusal = test === tests[0] ? ((await prepared.whyUntestable?.(limits)) ?? null) : null;
       const attempt = refusal === null ? await runTest(test, prepared, limits) : unknownAttempt(refusal);
       const isInterrupted = interruption.receivedSignal() !== null;
       // A test that was cut short has no result, unless it has already seen what no retry would take back.
       const hasResult = attempt?.state === 'wrong' || attempt?.cause === 'crash' || isFailedSearch(attempt);
-      if (isInterrupted && !hasResult) return { name, problem: gradingInterruptedText, results };
+      if (isInterrupted && !hasResult) return gradingInterruptedText;
       const last = attempt ?? (test.usesTimeLeft === true ? noTimeAttempt('no time was left for this test') : null);
       if (last === null)
-        return {
-          name,
-          problem: `the tests did not finish within ${options.timeLimit} s, the time limit for one submission`,
-          results,
-        };
+        return `the tests did not finish within ${options.timeLimit} s, the time limit for one submission`;
       const result = { ...last, seconds: (performance.now() - beganMs) / 1_000 };
       results.set(test.name, result);
       printNotice(`  ${test.name}: ${result.state}${result.reason === '' ? '' : `: ${result.reason}`}`);
       // A program that does not start in one test will not start in the other tests.
-      if (result.state === 'not started' || refusal !== null) return { name, problem: null, results };
+      if (result.state === 'not started' || refusal !== null) break;
     }
-    return { name, problem: null, results };
-  } finally {
-    clearTimeout(limit);
+    return null;
+  };
+  const problem = await runTests().finally(() => clearTimeout(limit));
+  const lastTest = tests.at(-1);
+  if (lastTest !== undefined && results.get(lastTest.name)?.state !== 'wrong') {
+    const failure = prepared.unreportedFailure?.(limitsOf(lastTest));
+    if (failure != null) results.set(lastTest.name, { ...failure, seconds: 0 });
   }
+  return { name, problem, results };
 }
 
 const gradingInterruptedText = 'the grading was interrupted';
@@ -318,7 +319,7 @@ const idleWaitMaxMs = 30_000;
  */
 async function waitForIdleMachine(shouldStop: () => boolean): Promise<boolean> {
   for (const sinceMs = performance.now(); !shouldStop() && performance.now() - sinceMs < idleWaitMaxMs; ) {
-    if ((await measureOtherLoad()).busyMs === 0) return true;
+    if ((await measureOtherLoad()).busyMs === 0) return !shouldStop();
   }
   return false;
 }

@@ -13,7 +13,6 @@ import {
   createProcessorReader,
   type Doubt,
   type FailedOutcome,
-  type FailedSchedule,
   Hunt,
   type HuntOutcome,
   MachineLoad,
@@ -39,8 +38,8 @@ export type HuntTest = {
   readonly faults: readonly HuntFault[];
   readonly seed: number;
   readonly remarks: readonly string[];
-  /** A violation or an exit that the check for leftovers has seen before the first test. It may not happen again. */
-  knownFailure?: FailedSchedule;
+  /** A violation or an exit that the check for leftovers has seen, until a search takes it over. */
+  knownFailure?: FailedOutcome | undefined;
 };
 
 const searchMs = 60_000;
@@ -77,9 +76,12 @@ export async function leftoversReason(
 ): Promise<string | null> {
   const check = (hunt: Hunt): Promise<void> => hunt.checkForLeftovers(limits.shouldStop);
   const outcome = await outcomeAfter(check, { test, limits, installation });
-  if (outcome.kind === 'failed' && !outcome.schedule.isLate) test.knownFailure = outcome.schedule;
+  if (outcome.kind === 'failed' && !outcome.schedule.isLate) test.knownFailure = outcome;
   return outcome.kind === 'unknown' && outcome.doubt.kind === 'leftovers' ? printable(doubtText(outcome.doubt)) : null;
 }
+
+export const unreportedFailure = (test: HuntTest, limits: TestLimits): Attempt | null =>
+  test.knownFailure === undefined ? null : failedAttempt(test.knownFailure, test, limits);
 
 type Setting = { readonly test: HuntTest; readonly limits: TestLimits; readonly installation: Installation };
 
@@ -90,7 +92,14 @@ async function outcomeAfter(
 ): Promise<HuntOutcome> {
   const plan = createHuntPlan(test.program, { ...silentRunOptions, seed: String(test.seed) });
   if (typeof plan === 'string') return { kind: 'not started', reason: plan, isLate: false };
-  const hunt = new Hunt({ plan, guardPath, programVersion, faults: test.faults, knownFailure: test.knownFailure });
+  const hunt = new Hunt({
+    plan,
+    guardPath,
+    programVersion,
+    faults: test.faults,
+    knownFailure: test.knownFailure?.schedule,
+  });
+  test.knownFailure = undefined;
   try {
     await Promise.race([use(hunt), limits.whenInterrupted]);
     return hunt.outcome(schedulesMin);

@@ -13,7 +13,7 @@ import { isFile, lookAt } from '../../../system/look-at.js';
 import { ownCommand } from '../../../system/own-command.js';
 import { formatQuantity } from '../../../views/words/words.js';
 import type { Attempt, GradeTest, SubmissionKind, TestLimits } from './attempt.js';
-import { leftoversReason, runHuntTest } from './hunt-test.js';
+import { leftoversReason, runHuntTest, unreportedFailure } from './hunt-test.js';
 
 type NodeTest = { readonly about: string; readonly planOverrides: Partial<HostedRunPlan> };
 
@@ -93,6 +93,7 @@ export function createNodeSubmissionKind(
       return {
         ok: true,
         ...(isConsensus && { whyUntestable: (limits: TestLimits) => leftoversReason(hunted, limits, installation) }),
+        unreportedFailure: (limits) => unreportedFailure(hunted, limits),
         isConclusiveCause: (_name, cause) => !slownessViolations.includes(cause),
         startTest(name, attempt, limits) {
           if (attempt > 0) return null;
