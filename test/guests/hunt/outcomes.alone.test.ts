@@ -203,6 +203,12 @@ test('two clusters that answer the same value are not tested further', async () 
   expect(output).toMatch(/both answered 7: .* left over .* fixed answer\. .* relative path/);
 });
 
+test('an exit in that check is reported, and does not hide the leftovers', async () => {
+  Object.assign(world, { endOf: from(-1, 'exits'), answerTo: () => 7 });
+  expect([await grade(['calm', 'hunt']), world.runCount]).toEqual([1, 0]);
+  expect(output).toMatch(/^ann +unknown +FAILED .*both answered 7.*in the check before the first test, n0 exits/ms);
+});
+
 test.each([
   [100, 'ok', 600],
   [2_000, 'ok', 100],
@@ -255,7 +261,7 @@ test.each<[End, number]>([
   ['time limit', 1],
 ])('a violation in the check before the first test outlasts a %s in that check', async (end, code) => {
   world.endOf = from(-1, 'violates', end);
-  expect([await grade(), mark(), output]).toEqual([code, 'WRONG', expect.stringMatching(/--replay \S+ann-hunt/)]);
+  expect([await grade(), mark(), output]).toEqual([code, 'WRONG', expect.stringMatching(/--replay \S+ann-check/)]);
 });
 
 test('after ctrl-c, the table and the CSV file have the violation, and name its schedule', async () => {

@@ -125,9 +125,9 @@ async function gradeSubmission({
     limit = setTimeout(resolve, limitMs);
   });
   const whenInterrupted = Promise.race([interruption.firstSignal, isOver]);
-  const limitsOf = (test: GradeTest): TestLimits => ({
+  const limitsOf = (testName: string): TestLimits => ({
     recordingFolder: options.recordings ?? null,
-    fileName: `${recordingPrefix}-${test.name}`,
+    fileName: `${recordingPrefix}-${testName}`,
     whenInterrupted,
     shouldStop: () => performance.now() - sinceMs >= limitMs || interruption.receivedSignal() !== null,
   });
@@ -136,7 +136,7 @@ async function gradeSubmission({
     for (const test of tests) {
       if (interruption.receivedSignal() !== null) return gradingInterruptedText;
       const beganMs = performance.now();
-      const limits = limitsOf(test);
+      const limits = limitsOf(test.name);
       const refusal = test === tests[0] ? ((await prepared.whyUntestable?.(limits)) ?? null) : null;
       const attempt = refusal === null ? await runTest(test, prepared, limits) : unknownAttempt(refusal);
       const isInterrupted = interruption.receivedSignal() !== null;
@@ -155,11 +155,10 @@ async function gradeSubmission({
     return null;
   };
   const problem = await runTests().finally(() => clearTimeout(limit));
-  const lastTest = tests.at(-1);
-  if (lastTest !== undefined && results.get(lastTest.name)?.state !== 'wrong') {
-    const failure = prepared.unreportedFailure?.(limitsOf(lastTest));
-    if (failure != null) results.set(lastTest.name, { ...failure, seconds: 0 });
-  }
+  const lastName = tests.at(-1)?.name ?? '';
+  const { state } = results.get(lastName) ?? {};
+  const failure = state === 'wrong' || state === 'failed' ? null : prepared.unreportedFailure?.(limitsOf('check'));
+  if (failure != null) results.set(lastName, { ...failure, seconds: 0 });
   return { name, problem, results };
 }
 

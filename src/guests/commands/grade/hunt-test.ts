@@ -74,14 +74,25 @@ export async function leftoversReason(
   limits: TestLimits,
   installation: Installation,
 ): Promise<string | null> {
-  const check = (hunt: Hunt): Promise<void> => hunt.checkForLeftovers(limits.shouldStop);
+  let reason: string | null = null;
+  const check = async (hunt: Hunt): Promise<void> => {
+    const refusal = await hunt.checkForLeftovers(limits.shouldStop);
+    if (refusal !== null) reason = printable(doubtText(refusal));
+  };
   const outcome = await outcomeAfter(check, { test, limits, installation });
   if (outcome.kind === 'failed' && !outcome.schedule.isLate) test.knownFailure = outcome;
-  return outcome.kind === 'unknown' && outcome.doubt.kind === 'leftovers' ? printable(doubtText(outcome.doubt)) : null;
+  return reason;
 }
 
-export const unreportedFailure = (test: HuntTest, limits: TestLimits): Attempt | null =>
-  test.knownFailure === undefined ? null : failedAttempt(test.knownFailure, test, limits);
+export function unreportedFailure(test: HuntTest, limits: TestLimits): Attempt | null {
+  if (test.knownFailure === undefined) return null;
+  const { reason, remarks, ...attempt } = failedAttempt(test.knownFailure, test, limits);
+  return {
+    ...attempt,
+    reason: `in the check before the first test, ${reason}`,
+    remarks: [...test.remarks, ...remarks],
+  };
+}
 
 type Setting = { readonly test: HuntTest; readonly limits: TestLimits; readonly installation: Installation };
 
