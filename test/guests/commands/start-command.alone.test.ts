@@ -9,7 +9,11 @@ import { runHuntTest } from '../../../src/guests/commands/grade/hunt-test.js';
 import { createNodeSubmissionKind, locatePrograms } from '../../../src/guests/commands/grade/node-kind.js';
 import { createHuntPlan } from '../../../src/guests/commands/hunt.js';
 
-vi.mock('../../../src/guests/commands/grade/hunt-test.js', () => ({ runHuntTest: vi.fn(), leftoversReason: vi.fn() }));
+vi.mock('../../../src/guests/commands/grade/hunt-test.js', () => ({
+  runHuntTest: vi.fn(),
+  leftoversReason: vi.fn(),
+  unreportedFailure: vi.fn(),
+}));
 
 const before = process.cwd();
 const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-')));
