@@ -104,6 +104,7 @@ export class Findings {
 
   /** Takes a failure as certain. */
   keep(failed: FailedSchedule): void {
+    if (this.#isLeftOver(failed)) return;
     if (this.#failure === null || compareFailures(failed, this.#failure) < 0) this.#failure = failed;
     if (this.#failure.failure.property !== 'validity') this.#ownFailure = this.#failure;
   }
@@ -124,9 +125,12 @@ export class Findings {
   }
 
   refuse(refusal: Refusal): void {
-    // To the checker, a value that is left over from another run looks invented.
-    if (refusal.kind === 'leftovers' && this.#failure?.failure.property === 'validity')
-      this.#failure = this.#ownFailure;
-    this.#refusal ??= refusal;
+    if (this.#refusal === null || refusal.kind === 'leftovers') this.#refusal = refusal;
+    if (this.#isLeftOver(this.#failure)) this.#failure = this.#ownFailure;
+  }
+
+  /** To the checker, a value that is left over from another run looks invented. */
+  #isLeftOver(failed: FailedSchedule | null): boolean {
+    return this.#refusal?.kind === 'leftovers' && failed?.failure.property === 'validity';
   }
 }

@@ -87,10 +87,16 @@ test.each([
   ['validity', 'leftovers'],
   ['well-formed', 'seen'],
 ])('leftovers explain only a value that nobody proposed (%s)', (property, name) => {
-  const findings = new Findings();
-  findings.add(failing(property, 'seen'));
-  findings.refuse({ kind: 'leftovers', value: '0' });
-  expect(nameOf(findings)).toBe(name);
+  const events = [
+    (findings: Findings) => findings.add({ ...passed, isFlooded: true }),
+    (findings: Findings) => findings.add(failing(property, 'seen')),
+    (findings: Findings) => findings.refuse({ kind: 'leftovers', value: '0' }),
+  ];
+  for (const sequence of [events, events.toReversed()]) {
+    const findings = new Findings();
+    for (const happen of sequence) happen(findings);
+    expect(nameOf(findings)).toBe(name);
+  }
 });
 
 test('leftovers do not take back an exit that came before such a value', () => {

@@ -12,12 +12,23 @@ import type { SchedulePlan } from '../../../src/guests/hunt/random-schedule.js';
 import { StartError } from '../../../src/system/system-reason.js';
 
 type End =
-  'passes' | 'violates' | 'exits' | 'is late' | 'gives up' | 'floods' | 'signal' | 'time limit' | 'refuses' | 'is gone';
+  | 'passes'
+  | 'violates'
+  | 'invents'
+  | 'exits'
+  | 'is late'
+  | 'gives up'
+  | 'floods'
+  | 'signal'
+  | 'time limit'
+  | 'refuses'
+  | 'is gone';
 
 const world = vi.hoisted(() => ({
   /** The runs of a search count from 1. The first two ask for leftovers, and the next three show the habits. */
   endOf: (_run: number): End => 'passes',
   answerTo: (value: unknown): unknown => value,
+  onClose: async () => {},
   runCount: 0,
   runMs: 0,
   nowMs: 0,
@@ -87,10 +98,12 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
       if (this.end === 'signal' || this.end === 'time limit') await new Promise(() => {});
       return { command, answer: [] };
     }
-    close = async () => {};
+    close = () => world.onClose();
     finish() {
       const { end } = this;
-      const property = { violates: 'agreement', exits: 'crash', 'is late': 'crash' }[end as string];
+      const property = { violates: 'agreement', invents: 'validity', exits: 'crash', 'is late': 'crash' }[
+        end as string
+      ];
       return {
         failure: property === undefined ? null : { property, text: `n0 ${end}`, evidence: [] },
         unjudged: end === 'gives up' ? ['it was too much'] : [],
@@ -109,6 +122,7 @@ beforeEach(async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'paxos-tui-outcomes-'));
   Object.assign(world, {
     answerTo: (value: unknown) => value,
+    onClose: async () => {},
     runCount: 0,
     runMs: 500,
     nowMs: 0,
@@ -137,10 +151,17 @@ function hunt(timeLimit = 60): Promise<number> {
   return runHuntCommand(own as never, {} as never, {} as never);
 }
 
-function grade(only = ['hunt']): Promise<number> {
+/** If `state` is given, each test ends with it at once. */
+function grade(only = ['hunt'], state?: string): Promise<number> {
   const search = { nodeCount: 1, faults: [] };
   const options = { binInFolder: null, workload: 'consensus', nodes: 1, seed: 1, nodesNeeded: null, search };
   const kind = createNodeSubmissionKind(options as never, {} as never);
+  if (state !== undefined) {
+    const { prepareSubmission } = kind;
+    const attempt = { state, cause: 'crash', reason: 'its own reason', remarks: [], recording: 'own.ndjson' };
+    const startTest = async () => ({ attempt, busyTime: { busyMs: 0, passedMs: 9_000 } });
+    kind.prepareSubmission = (submission) => ({ ...prepareSubmission(submission), startTest }) as never;
+  }
   const csv = path.join(world.folder, 'grades.csv');
   const bin = path.join(world.folder, 'ann');
   writeFileSync(bin, '', { mode: 0o755 });
@@ -207,6 +228,34 @@ test('an exit in that check is reported, and does not hide the leftovers', async
   Object.assign(world, { endOf: from(-1, 'exits'), answerTo: () => 7 });
   expect([await grade(['calm', 'hunt']), world.runCount]).toEqual([1, 0]);
   expect(output).toMatch(/^ann +unknown +FAILED .*both answered 7.*in the check before the first test, n0 exits/ms);
+});
+
+test('an exit in that check does not hide the leftovers if there is only one test', async () => {
+  Object.assign(world, { endOf: from(-1, 'exits'), answerTo: () => 7 });
+  await grade();
+  expect(output).toMatch(/^ann +FAILED .*n0 exits.*also: .*both answered 7/ms);
+});
+
+test('ctrl-c right after the second answer does not make a violation of the leftovers', async () => {
+  const onClose = async () => {
+    if (world.runCount < 0 || world.signal !== null) return;
+    world.interrupt();
+    await nextTurn();
+  };
+  Object.assign(world, { endOf: from(0, 'invents'), answerTo: () => 7, onClose });
+  expect([await grade(), mark()]).toEqual([130, '-']);
+});
+
+test.each<[End, string, string, RegExp]>([
+  ['violates', 'passed', 'WRONG', /"calm": in the check .*n0 violates/],
+  ['violates', 'failed', 'WRONG', /"calm": in the check .*n0 violates.*also: its own reason; see own.ndjson/s],
+  ['violates', 'wrong', 'WRONG', /"calm": its own reason.*also: in the check .*n0 violates.*; see \S+ann-check/s],
+  ['exits', 'failed', 'FAILED', /"calm": its own reason.*also: in the check .*n0 exits/s],
+  ['exits', 'wrong', 'WRONG', /"calm": its own reason.*also: in the check .*n0 exits/s],
+])('if a node %s in that check and the last test has %s, grade says %s', async (end, state, label, text) => {
+  world.endOf = from(-1, end);
+  await grade(['calm'], state);
+  expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
 });
 
 test.each([

@@ -164,7 +164,7 @@ export type PreparedSubmission = {
   readonly ok: true;
   /** Runs before the first test. Resolves to the reason why no test would mean anything, or to null. */
   whyUntestable?(limits: TestLimits): Promise<string | null>;
-  /** A failure that `whyUntestable` saw, and that no test has taken over. It replaces no other failure. */
+  /** A failure that `whyUntestable` saw, and that no test has taken over. It counts for the last test. */
   unreportedFailure?(limits: TestLimits): Attempt | null;
   /**
    * Starts an attempt at a test. Attempts count from 0, and later ones give the programs more time. Returns null if

@@ -156,10 +156,18 @@ async function gradeSubmission({
   };
   const problem = await runTests().finally(() => clearTimeout(limit));
   const lastName = tests.at(-1)?.name ?? '';
-  const { state } = results.get(lastName) ?? {};
-  const failure = state === 'wrong' || state === 'failed' ? null : prepared.unreportedFailure?.(limitsOf('check'));
-  if (failure != null) results.set(lastName, { ...failure, seconds: 0 });
+  const failure = prepared.unreportedFailure?.(limitsOf('check'));
+  if (failure != null) results.set(lastName, withFailure(results.get(lastName), failure));
   return { name, problem, results };
+}
+
+/** Adds a failure to the result of a test. The graver of the two gives the mark, and the other becomes a remark. */
+function withFailure(own: TestResult | undefined, failure: Attempt): TestResult {
+  if (own === undefined) return { ...failure, seconds: 0 };
+  const [graver, other] = own.state === 'wrong' || own.state === failure.state ? [own, failure] : [failure, own];
+  const file = other.schedule?.file ?? other.recording;
+  const told = other.state === 'passed' ? [] : [`${other.reason}${file === null ? '' : `; see ${file}`}`];
+  return { ...graver, seconds: own.seconds, remarks: [...graver.remarks, ...told, ...other.remarks] };
 }
 
 const gradingInterruptedText = 'the grading was interrupted';
