@@ -26,6 +26,8 @@ export type Doubt =
 export type FailedOutcome = {
   readonly kind: 'failed';
   readonly schedule: FailedSchedule;
+  /** The failure that remains if a later check finds leftovers. */
+  readonly ownFailure: FailedSchedule | null;
   /** Whether the shrinking has tried to remove each step. */
   readonly isShrunk: boolean;
   readonly scheduleCount: number;
@@ -40,7 +42,7 @@ export type HuntOutcome =
 export class Findings {
   /** The best failure that is certain. It is replaced only by one of the same or a better rank. */
   #failure: FailedSchedule | null = null;
-  /** The latest `#failure` that leftovers cannot explain. */
+  /** The best of the certain failures that leftovers cannot explain. */
   #ownFailure: FailedSchedule | null = null;
   #shrunk: FailedSchedule | null = null;
   /** The failures that a completed retry may clear. */
@@ -65,7 +67,9 @@ export class Findings {
   outcome(schedulesMin: number): HuntOutcome {
     const scheduleCount = this.#scheduleCount;
     const schedule = this.#failure ?? [...this.#suspects].find(({ isLate, isAlone }) => isLate && isAlone);
-    if (schedule !== undefined) return { kind: 'failed', schedule, isShrunk: schedule === this.#shrunk, scheduleCount };
+    const isShrunk = schedule === this.#shrunk;
+    if (schedule !== undefined)
+      return { kind: 'failed', schedule, ownFailure: this.#ownFailure, isShrunk, scheduleCount };
     const start = this.#firstStart;
     if (start !== null) return { kind: 'not started', reason: start.failure.text, isLate: start.isLate };
     const doubt = this.#refusal ?? this.#doubt(schedulesMin);
@@ -105,8 +109,9 @@ export class Findings {
   /** Takes a failure as certain. */
   keep(failed: FailedSchedule): void {
     if (this.#isLeftOver(failed)) return;
-    if (this.#failure === null || compareFailures(failed, this.#failure) < 0) this.#failure = failed;
-    if (this.#failure.failure.property !== 'validity') this.#ownFailure = this.#failure;
+    const beats = (kept: FailedSchedule | null): boolean => kept === null || compareFailures(failed, kept) < 0;
+    if (beats(this.#failure)) this.#failure = failed;
+    if (failed.failure.property !== 'validity' && beats(this.#ownFailure)) this.#ownFailure = failed;
   }
 
   /** Prefers the result of the shrinking, since a shorter schedule that it has passed over may fail only by luck. */

@@ -236,6 +236,13 @@ test('an exit in that check does not hide the leftovers if there is only one tes
   expect(output).toMatch(/^ann +FAILED .*n0 exits.*also: .*both answered 7/ms);
 });
 
+test('leftovers that only the search finds do not take back an exit that followed their value', async () => {
+  const answerTo = () => (world.runCount === 0 ? undefined : 7);
+  Object.assign(world, { endOf: from(-1, 'invents', 'exits'), answerTo });
+  await grade();
+  expect([mark(), output]).toEqual(['FAILED', expect.stringMatching(/"hunt": n0 exits/)]);
+});
+
 test('ctrl-c right after the second answer does not make a violation of the leftovers', async () => {
   const onClose = async () => {
     if (world.runCount < 0 || world.signal !== null) return;

@@ -108,7 +108,7 @@ async function outcomeAfter(
     guardPath,
     programVersion,
     faults: test.faults,
-    knownFailure: test.knownFailure?.schedule,
+    knownFailure: test.knownFailure,
   });
   test.knownFailure = undefined;
   try {
