@@ -243,6 +243,13 @@ test('leftovers that only the search finds do not take back an exit that followe
   expect([mark(), output]).toEqual(['FAILED', expect.stringMatching(/"hunt": n0 exits/)]);
 });
 
+test('a node that was late after a left-over value is not held against the later search', async () => {
+  const answerTo = () => (world.runCount === 0 || world.runCount === 1 ? undefined : 7);
+  Object.assign(world, { endOf: from(-1, 'invents', 'is late', 'is late'), answerTo });
+  await grade();
+  expect([mark(), output]).toEqual(['unknown', expect.stringMatching(/both answered 7/)]);
+});
+
 test('ctrl-c right after the second answer does not make a violation of the leftovers', async () => {
   const onClose = async () => {
     if (world.runCount < 0 || world.signal !== null) return;
