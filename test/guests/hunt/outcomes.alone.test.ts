@@ -167,7 +167,7 @@ function grade(only = ['hunt'], state?: string): Promise<number> {
   writeFileSync(bin, '', { mode: 0o755 });
   // Before any test, `grade` has two runs of its own for the leftovers.
   world.runCount = -2;
-  return gradeSubmissions([bin], kind, { only, timeLimit: 600, csv });
+  return gradeSubmissions([bin], kind, { only, timeLimit: 600, csv, junit: path.join(world.folder, 'grades.xml') });
 }
 
 const mark = (): string | undefined => /^ann {2,}(.+?) {2,}/m.exec(output)?.[1];
@@ -270,6 +270,10 @@ test.each<[End, string, string, RegExp]>([
   world.endOf = from(-1, end);
   await grade(['calm'], state);
   expect([mark(), output]).toEqual([label, expect.stringMatching(text)]);
+  for (const file of ['grades.csv', 'grades.xml']) {
+    const saved = readFileSync(path.join(world.folder, file), 'utf8');
+    expect([saved.includes(`n0 ${end}`), saved.includes('its own reason')]).toEqual([true, state !== 'passed']);
+  }
 });
 
 test.each([

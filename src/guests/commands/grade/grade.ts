@@ -161,13 +161,14 @@ async function gradeSubmission({
   return { name, problem, results };
 }
 
-/** Adds a failure to the result of a test. The graver of the two gives the mark, and the other becomes a remark. */
+/** Adds a failure to the result of a test. The graver of the two gives the mark, and the reason names both. */
 function withFailure(own: TestResult | undefined, failure: Attempt): TestResult {
   if (own === undefined) return { ...failure, seconds: 0 };
   const [graver, other] = own.state === 'wrong' || own.state === failure.state ? [own, failure] : [failure, own];
   const file = other.schedule?.file ?? other.recording;
-  const told = other.state === 'passed' ? [] : [`${other.reason}${file === null ? '' : `; see ${file}`}`];
-  return { ...graver, seconds: own.seconds, remarks: [...graver.remarks, ...told, ...other.remarks] };
+  const also = other.state === 'passed' ? '' : `; also: ${other.reason}${file === null ? '' : `; see ${file}`}`;
+  const remarks = [...graver.remarks, ...other.remarks];
+  return { ...graver, reason: graver.reason + also, remarks, seconds: own.seconds };
 }
 
 const gradingInterruptedText = 'the grading was interrupted';
