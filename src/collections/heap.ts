@@ -4,6 +4,8 @@ export type Heap<Item> = {
   push(atMs: number, item: Item): void;
   /** Removes and returns the next event, or null if there is none. */
   pop(): { readonly atMs: number; readonly item: Item } | null;
+  /** Returns the next event without removing it, or null if there is none. */
+  peek(): Item | null;
   /** Returns the time of the next event, or null if there is none. */
   nextAtMs(): number | null;
   /** Returns all events in the order in which they will come out. */
@@ -35,6 +37,7 @@ export function createHeap<Item>(): Heap<Item> {
       }
       return first;
     },
+    peek: () => entries[0]?.item ?? null,
     nextAtMs: () => entries[0]?.atMs ?? null,
     sorted: () => [...sorted()],
     take(isMeant) {

@@ -124,6 +124,9 @@ export function clusterPreset(
   };
 }
 
+/** Whether `clusterPreset` has made the preset. Any other has ports or a time limit. */
+export const isScenarioPreset = ({ ports, expect }: Preset): boolean => ports.length === 0 && expect.withinMs === 0;
+
 /**
  * Parses a planned crash. For example, "a2:before-send:promise:1" crashes node a2 just before it sends its first
  * promise.

@@ -78,11 +78,7 @@ export class WorldPause {
     const isReceived = ({ datagram }: DueDatagram): boolean => isUp(this.nodes, datagram.to);
     for (const { datagram } of this.#take((due) => isReceived(due) && due.deliveryFault?.fate === 'lost'))
       deliverDatagram(this.nodes, datagram, lost);
-    for (const { due } of this.#waiting()) {
-      if (due.deliveryFault === null || !isReceived(due)) continue;
-      this.#reportFate(due.datagram, due.deliveryFault);
-      due.deliveryFault = null;
-    }
+    for (const { due } of this.#waiting()) if (isReceived(due)) this.#reportDelivery(due);
   }
 
   /** New faults reach the messages that wait. */
@@ -99,9 +95,14 @@ export class WorldPause {
     this.#take(({ datagram }) => datagram.to === node);
   }
 
+  /** Returns all that is under way, in the order in which it is due. */
+  dueEvents(): readonly { readonly atMs: number; readonly item: DueEvent }[] {
+    return this.heap.sorted();
+  }
+
   /** Returns when the things are due that a step looks out for. */
   dueTimes(): DueTimes {
-    const events = this.heap.sorted();
+    const events = this.dueEvents();
     const isOfWave = ({ datagram: { message, from, to }, deliveryFault }: DueDatagram): boolean =>
       isPartOfWave(message.type) && from !== to && isUp(this.nodes, to) && deliveryFault?.fate !== 'lost';
     return {
@@ -111,19 +112,31 @@ export class WorldPause {
     };
   }
 
-  /** Delivers, drops or duplicates one copy of a message that is on its way to `node`. Returns false if there is none. */
+  /**
+   * Delivers, drops or duplicates one copy of a message that is on its way to `node`. Returns false if there is none.
+   * It also works outside a pause, and leaves all other events where they are.
+   */
   release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean {
     const copy = this.#waiting().find(({ due }) => due.datagram.to === node && isSameMessageKey(due.datagram.key, key));
     if (copy === undefined) return false;
     const { datagram } = copy.due;
+    this.#reportDelivery(copy.due);
     if (how === 'duplicate') {
       this.heap.push(copy.atMs, { ...copy.due });
       this.#reportFate(datagram, { fate: 'duplicated', delayMs: 0 });
     } else {
       this.#take((due) => due === copy.due);
-      deliverDatagram(this.nodes, datagram, how === 'drop' ? lost : null);
+      if (how === 'drop') this.#reportFate(datagram, lost);
+      else deliverDatagram(this.nodes, datagram, null);
     }
     return true;
+  }
+
+  /** Reports ahead of its arrival that a message is delayed or duplicated. */
+  #reportDelivery(due: DueDatagram): void {
+    if (due.deliveryFault === null || due.deliveryFault.fate === 'lost') return;
+    this.#reportFate(due.datagram, due.deliveryFault);
+    due.deliveryFault = null;
   }
 
   #reportFate({ to, key }: Datagram, fault: DeliveryFault): void {
@@ -131,7 +144,7 @@ export class WorldPause {
   }
 
   #waiting(): readonly { readonly atMs: number; readonly due: DueDatagram }[] {
-    return this.heap.sorted().flatMap(({ atMs, item }) => (item.type === 'datagram' ? { atMs, due: item } : []));
+    return this.dueEvents().flatMap(({ atMs, item }) => (item.type === 'datagram' ? { atMs, due: item } : []));
   }
 
   #take(isMeant: (due: DueDatagram) => boolean): readonly DueDatagram[] {
