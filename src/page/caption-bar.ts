@@ -28,7 +28,7 @@ export class CaptionBar {
 
   #endText(lastNumber: number | undefined, isBranch: boolean): string {
     if (lastNumber === this.total) return 'No caption follows.';
-    if (isBranch) return 'Your change hides the later captions. V shows the recording.';
+    if (isBranch) return 'Your change hides the later captions. V shows the original run.';
     return 'The other captions are not in this recording.';
   }
 }

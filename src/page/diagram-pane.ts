@@ -11,7 +11,7 @@ import { limitTextLength } from '../views/words/printable.js';
 import { messageKeyText } from '../views/trace/step.js';
 import { formatCount, formatSeconds } from '../views/words/words.js';
 import { create, fill, replaceContent } from './elements.js';
-import type { Arrow, RunStory } from './run-story.js';
+import { type Arrow, type RunStory, rowKnownAt } from './run-story.js';
 
 /** Sizes in units of the font size. A row has room for two lines of text. */
 const sizes = { row: 2.3, character: 0.65, time: 4.6, margin: 1.4, labelCharacter: 0.54, labelLine: 1.1 } as const;
@@ -71,6 +71,8 @@ export class DiagramPane {
     const top = row * this.#px(sizes.row);
     const height = this.#pane.clientHeight;
     const rowHeight = this.#px(sizes.row);
+    // The pane scrolls only as far as the canvas reaches. One extra row makes room for arrows that end below the last.
+    this.#canvas.style.height = `${(this.#rowCount + 1) * rowHeight}px`;
     const { scrollTop } = this.#pane;
     if (top < scrollTop + rowHeight || top > scrollTop + height - 2.5 * rowHeight) {
       this.#pane.scrollTop = top - height * 0.45;
@@ -82,6 +84,15 @@ export class DiagramPane {
     if (key === this.#messageKey) return;
     this.#messageKey = key;
     this.#draw();
+  }
+
+  /** The last event that the reader may know of. */
+  get knownEvent(): number {
+    return this.hidesFuture ? (this.#story?.rowEvents[this.#selected] ?? 0) : Number.POSITIVE_INFINITY;
+  }
+
+  get #rowCount(): number {
+    return this.hidesFuture ? this.#selected + 1 : (this.#story?.rows.length ?? 0);
   }
 
   #px(units: number): number {
@@ -150,7 +161,7 @@ export class DiagramPane {
     const columns = this.#columns;
     if (story === null || columns === null) return;
     const rowHeight = this.#px(sizes.row);
-    const rowCount = this.hidesFuture ? this.#selected + 1 : story.rows.length;
+    const rowCount = this.#rowCount;
     const first = Math.max(0, Math.floor(this.#pane.scrollTop / rowHeight) - 3);
     const end = Math.min(rowCount, Math.ceil((this.#pane.scrollTop + this.#pane.clientHeight) / rowHeight) + 3);
     const inSight = story.rows.slice(first, end).map((row, index) => ({ row, index: first + index }));
@@ -206,11 +217,9 @@ export class DiagramPane {
       'div',
       { class: 'layer' },
       svg,
-      inSight.map(({ row, index }) => this.#row(row, index, story)),
+      inSight.map(({ row, index }) => this.#row(rowKnownAt(row, this.knownEvent), index, story)),
     );
     layer.style.top = `${first * rowHeight}px`;
-    // One extra row makes room for arrows that end below the last row.
-    this.#canvas.style.height = `${(rowCount + 1) * rowHeight}px`;
     this.#canvas.replaceChildren(layer);
     // The attribute must name an element, and a row that is out of sight is none.
     if (first <= this.#selected && this.#selected < end)
@@ -282,7 +291,7 @@ export class DiagramPane {
     const x2 = this.#xOfNode(to);
     const y1 = yOf(sentRow);
     const y2 = yOf(endRow);
-    const isFateHidden = this.hidesFuture && endRow > this.#selected;
+    const isFateHidden = this.hidesFuture && (endRow > this.#selected || view.stateEvent > this.knownEvent);
     const isLost = !isFateHidden && isLostMessage(view);
     const isOpen = isFateHidden || (view.endedAtMs === null && !isLost);
     const length = Math.hypot(x2 - x1, y2 - y1);

@@ -1,36 +1,80 @@
-/** On the page of a lecture's run: the text of the current step, with links to the steps before and after it. */
+/** On the page of a lecture's run: the text of the step that is shown, with links to the steps before and after it. */
 import { create, replaceContent } from './elements.js';
 import type { PageLecture } from './page-data.js';
 import { addBar } from './page-shell.js';
+import type { RunStory } from './run-story.js';
 
-/** `hash` is the address at which the page was opened, such as "#event-12". */
-export function showLecture({ page, steps }: PageLecture, hash: string): void {
-  const bar = create('nav', { id: 'lecture', 'aria-label': 'Steps of the lecture' });
-  addBar(bar);
-  const link = (index: number, text: string): HTMLElement | string => {
-    const step = steps[index];
-    if (step === undefined) return '';
-    const isHere = step.page === page;
-    const anchor = create('a', { href: `${isHere ? '' : step.page}#event-${step.event}` }, text);
-    if (isHere) {
-      anchor.addEventListener('click', () => {
-        show(index);
-        bar.querySelector<HTMLElement>('a:last-child')?.focus();
-      });
-    }
-    return anchor;
-  };
-  const show = (index: number): void =>
-    replaceContent(bar, [
-      create('b', {}, `Step ${index + 1} of ${steps.length}`),
-      ...(steps[index]?.paragraphs ?? []).map((text) => create('p', {}, text)),
+export class LectureBar {
+  readonly #bar = create('nav', { id: 'lecture', 'aria-label': 'Steps of the lecture' });
+  /** The steps of this page, each with its place in the lecture and its row, in the order of their rows. */
+  readonly #ownSteps: readonly { readonly index: number; readonly event: number; readonly row: number }[];
+  /** The step that the reader has asked for. Among several steps of one row, it is the one that is shown. */
+  #wanted = -1;
+  /** The place of the step that is shown. Null before the first step, and undefined if the bar shows no step. */
+  #shown: number | null | undefined;
+
+  constructor(
+    private readonly lecture: PageLecture,
+    { rowAt }: RunStory,
+  ) {
+    this.#ownSteps = lecture.steps
+      .flatMap(({ page, event }, index) => (page === lecture.page ? { index, event, row: rowAt(event) } : []))
+      .sort((a, b) => a.row - b.row);
+    addBar(this.#bar);
+  }
+
+  get firstRow(): number {
+    return this.#ownSteps[0]?.row ?? 0;
+  }
+
+  /** Takes the event that the address names. */
+  want(event: number): void {
+    if (this.lecture.steps[this.#wanted]?.event === event) return;
+    this.#wanted = this.#ownSteps.find((step) => step.event === event)?.index ?? -1;
+  }
+
+  /** Shows the last step that has begun by this row. */
+  show(row: number): void {
+    const begunRow = this.#ownSteps.findLast((step) => step.row <= row)?.row;
+    const steps = this.#ownSteps.filter((step) => step.row === begunRow);
+    const usual = row === begunRow ? steps[0] : steps.at(-1);
+    const index = (steps.find((step) => step.index === this.#wanted) ?? usual)?.index ?? null;
+    if (index === this.#shown) return;
+    this.#shown = index;
+    const hadFocus = this.#bar.contains(document.activeElement);
+    const count = this.lecture.steps.length;
+    const next = index === null ? (this.#ownSteps[0]?.index ?? 0) : index + 1;
+    replaceContent(this.#bar, [
+      create('b', {}, index === null ? `Before step ${next + 1} of ${count}` : `Step ${index + 1} of ${count}`),
+      create(
+        'div',
+        {},
+        (this.lecture.steps[index ?? -1]?.paragraphs ?? []).map((text) => create('p', {}, text)),
+      ),
       create('a', { href: 'index.html' }, 'all steps'),
-      link(index - 1, 'previous step'),
-      link(index + 1, 'next step'),
+      this.#link((index ?? next) - 1, 'previous step'),
+      this.#link(next, 'next step'),
     ]);
-  const event = Number(/event-(\d+)/.exec(hash)?.[1] ?? 0);
-  const own = [...steps.entries()].filter(([, step]) => step.page === page);
-  const [index = 0] =
-    own.find(([, step]) => step.event === event) ?? own.findLast(([, step]) => step.event < event) ?? own[0] ?? [];
-  show(index);
+    if (hadFocus) this.#bar.querySelector<HTMLElement>('a:last-child')?.focus();
+  }
+
+  /** After a reader's change, the text may be untrue. */
+  hide(): void {
+    this.#shown = undefined;
+    replaceContent(this.#bar, [create('small', {}, "Your change hides the lecture's text. V shows the original run.")]);
+  }
+
+  #link(index: number, text: string): HTMLElement | null {
+    const step = this.lecture.steps[index];
+    if (step === undefined) return null;
+    const own = this.#ownSteps.find((each) => each.index === index);
+    const anchor = create('a', { href: `${own === undefined ? step.page : ''}#event-${step.event}` }, text);
+    // If two steps have the same event, the address does not change.
+    anchor.addEventListener('click', () => {
+      if (own === undefined) return;
+      this.#wanted = index;
+      if (location.hash === `#event-${step.event}`) this.show(own.row);
+    });
+    return anchor;
+  }
 }

@@ -8,61 +8,53 @@ import { certificateParts } from '../checker/certificate/certificate-sentences.j
 import { sortAgreementFirst } from '../checker/verdict/verdict.js';
 import { propertySentenceOf } from '../protocols/checkers.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { protocolViews } from '../protocols/views.js';
+import { protocolScreenOf } from '../protocols/screens.js';
 import { branchMilestones } from '../timeline/branch.js';
 import { whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
-import { formatRatio } from '../faults/grammar/fault-grammar.js';
-import { hasClientRow, type NodeCell, prefersWholeRow, tableOrder } from '../views/cluster/node-cells.js';
-import { isAlive, type NodeView, processWord } from '../views/trace/node-view.js';
+import { type Column, nameColumn } from '../tui/parts/column.js';
+import type { RunFacts } from '../tui/state/facts.js';
+import { hasClientRow, tableOrder } from '../views/cluster/node-cells.js';
+import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { type HeadlineFacts, headlineSpans, outcomeText } from '../tui/picture/headline.js';
-import { lookClasses } from './picture-pane.js';
+import { isPhone, lookClasses } from './picture-pane.js';
 import { formatSeconds } from '../views/words/words.js';
 import { button, create, elementById, fill, linkTimes } from './elements.js';
+import { bringIntoSight } from './page-shell.js';
 import type { RunStory } from './run-story.js';
 import { obstacleHeading } from '../checker/verdict/obstacle.js';
 
 const verdictTexts = { holds: '✓ Safety holds', violated: '✕ VIOLATED', unknown: '? Unknown' } as const;
-/** If there are more nodes than this, learners and clients are shown in a short form. */
-const wholeRowsMax = 8;
+/** The table has the columns of a dashboard of this width. */
+const dashboardColumns = { phone: 40, usual: 120 } as const;
 
-/** Shows the table of node states at `moment`, and highlights the cells that have changed since `earlier`. */
-export function showNodes(moment: PastMoment, earlier: PastMoment, selected: NodeId | null): void {
-  const { cluster } = moment;
-  const { cells, clientCells, shortText } = protocolViews[cluster.protocol].nodeTable;
-  const nodes = tableOrder(cluster.nodes.values());
-  const isShort = (node: NodeView): boolean => nodes.length > wholeRowsMax && !prefersWholeRow(node);
-  const cell = (name: string, textOf: NodeCell[1], node: NodeView, columns: number | null = null): HTMLElement => {
+/** Shows the dashboard's table of the nodes, and highlights the cells that have changed since `earlier`. */
+export function showNodes(facts: RunFacts, earlier: RunFacts, selected: NodeId | null): void {
+  const screen = protocolScreenOf(facts);
+  const screenWidth = dashboardColumns[isPhone() ? 'phone' : 'usual'];
+  const columns = screen.columns(screenWidth);
+  const titles = columns.map(({ title }) => title);
+  const row = (node: NodeView): HTMLElement => {
     const old = earlier.cluster.nodes.get(node.node);
-    const text = textOf(node, moment);
-    const isNew = old !== undefined && textOf(old, earlier) !== text;
-    return create(name, { class: isNew ? 'new' : null, colspan: columns }, text);
+    const own = hasClientRow(node) ? screen.clientColumns(screenWidth) : columns;
+    const name = button(`${node.isLeader ? '★ ' : ''}${node.label}`, { node: node.node });
+    name.setAttribute('aria-pressed', String(node.node === selected));
+    const cell = ({ title, text, width, grows }: Column): HTMLElement => {
+      // A client's cell that has no column of its own takes the place of those that its row lacks.
+      const colspan = titles.includes(title) ? null : columns.length - own.length + 1;
+      const room = grows ? Number.POSITIVE_INFINITY : width;
+      const shown = text(node, facts, room);
+      const isNew = old !== undefined && text(old, earlier, room) !== shown;
+      return create('td', { class: `${isNew ? 'new' : ''} ${grows ? 'grows' : ''}`, colspan }, shown.trim());
+    };
+    const cells = own.filter(({ title }) => title !== nameColumn.title).map(cell);
+    return create('tr', { class: isAlive(node) ? null : 'gone' }, create('th', { scope: 'row' }, name), cells);
   };
-  const name = (node: NodeView): readonly HTMLElement[] => {
-    const chosen = button(`${node.isLeader ? '★ ' : ''}${node.label}`, { node: node.node });
-    chosen.setAttribute('aria-pressed', String(node.node === selected));
-    return [chosen, create('small', {}, problemText(node))];
-  };
-  const head = ['node', ...cells.map(([title]) => title)].map((title) => create('th', { scope: 'col' }, title));
-  const rows = nodes
-    .filter((node) => !isShort(node))
-    .map((node) => {
-      const own = hasClientRow(node) ? clientCells : cells;
-      // A client's row may have fewer cells than the other rows. Its first cell is then widened to fill the row.
-      const span = own.length < cells.length ? cells.length - own.length + 1 : null;
-      return create(
-        'tr',
-        { class: isAlive(node) ? null : 'gone' },
-        create('th', { scope: 'row' }, name(node)),
-        own.map(([, text], index) => cell('td', text, node, index === 0 ? span : null)),
-      );
-    });
-  fill('nodes', create('thead', {}, create('tr', {}, head)), create('tbody', {}, rows));
+  const head = titles.map((title) => create('th', { scope: 'col' }, title.trim()));
   fill(
-    'others',
-    nodes
-      .filter(isShort)
-      .map((node) => create('li', { class: isAlive(node) ? null : 'gone' }, name(node), cell('span', shortText, node))),
+    'nodes',
+    create('thead', {}, create('tr', {}, head)),
+    create('tbody', {}, tableOrder(facts.cluster.nodes.values()).map(row)),
   );
 }
 
@@ -119,14 +111,6 @@ export function showComparison(branches: readonly (readonly [title: string, stor
       ];
     }),
   );
-}
-
-/** Returns a short note on a node's current fault, such as " cut off", or '' for a healthy node. */
-function problemText(node: NodeView): string {
-  const { mustAbstain, lossRatio } = node;
-  if (processWord(node) !== 'up') return ` ${processWord(node)}`;
-  if (mustAbstain) return ' disk lost';
-  return lossRatio === 0 ? '' : lossRatio === 1 ? ' cut off' : ` loses ${formatRatio(lossRatio)}`;
 }
 
 /**
@@ -197,22 +181,35 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
   );
 }
 
+/** Opens the list of what was checked, and scrolls to it, or to the evidence of a violation. */
+export function showChecks(): void {
+  elementById<HTMLDetailsElement>('checked').open = true;
+  bringIntoSight(elementById('evidence').hasChildNodes() ? 'evidence' : 'checked');
+}
+
 /**
  * Explains why the latest decided value was chosen: its ballot, its quorum and so on (the "certificate"). Each
  * timestamp in the explanation links to its event.
  */
-export function showCertificate({ feed: { timeline, cluster } }: RunStory, event: number): void {
-  const { preset } = cluster;
+export function showCertificate({ feed }: RunStory, facts: RunFacts): void {
+  const { preset } = facts.cluster;
   if (preset === null) return;
-  const parts = whyDecided(timeline, event, null).certificates.flatMap((certificate) =>
-    certificateParts(certificate, preset.configuration),
-  );
+  const isExplained = protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null;
+  const certificates = isExplained ? whyDecided(feed.timeline, facts.viewedEvent?.event ?? 0, null).certificates : [];
+  const parts = certificates.flatMap((certificate) => certificateParts(certificate, preset.configuration));
   fill(
     'certificate',
     parts.flatMap(({ heading, sentences }) => [
       ...(heading === '' ? [] : [create('h2', {}, heading)]),
       ...sentences.map((sentence) => create('p', {}, linkTimes(sentence))),
     ]),
-    parts.length === 0 ? [create('p', {}, 'Nothing is decided yet.')] : [],
+    parts.length === 0 ? create('p', {}, noCertificateText(facts, isExplained)) : null,
   );
+}
+
+function noCertificateText(facts: RunFacts, isExplained: boolean): string {
+  if (!isExplained) return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
+  const hasAllSteps = (facts.cluster.preset?.trace ?? 'steps') === 'steps';
+  if (!hasAllSteps) return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
+  return 'Up to this event, the run shows no quorum of votes for any value.';
 }

@@ -1,7 +1,7 @@
 /** The common parts of all pages: keys, clicks on buttons, light and dark colours, and help. */
 import { glossary } from '../views/words/glossary.js';
 import { createAddressBar } from './address-bar.js';
-import { button, create, elementById, replaceContent } from './elements.js';
+import { button, create, elementById, fill, replaceContent } from './elements.js';
 
 /**
  * A keyboard shortcut. `keys` lists the keys that trigger it, as `KeyboardEvent.key` names separated by spaces, or
@@ -50,6 +50,13 @@ export function startPage(keys: readonly PageKey[], onButton: (data: DOMStringMa
 }
 
 export const showAddress = createAddressBar((address) => history.replaceState(null, '', address));
+
+/** Says why a link does not lead where it should. The address stays as it was, so that the reader can correct it. */
+export function refuseAddress(hash: string, reason: string): void {
+  showAddress(hash);
+  fill('notice', `This page cannot open the link "${hash}": ${reason}.`);
+  bringIntoSight('notice');
+}
 
 /** Puts a bar above the description of the moment. On a phone that is out of sight, so the bar goes to the top. */
 export function addBar(bar: HTMLElement): void {

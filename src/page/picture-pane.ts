@@ -163,7 +163,7 @@ export class PicturePane {
 }
 
 /** The same width at which page.css puts the panes below each other. */
-const isPhone = (): boolean => matchMedia('(max-width: 50rem)').matches;
+export const isPhone = (): boolean => matchMedia('(max-width: 50rem)').matches;
 
 const elementsOf = ({ texts, lines }: CellShapes, cell: CellSize): readonly (HTMLElement | null)[] => [
   ...lines.map(({ look, isHeavy, path }) =>

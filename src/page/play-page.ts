@@ -2,16 +2,19 @@
 import { createMachine } from '../protocols/machines.js';
 import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
 import { createPlayground } from '../sim/play/create-playground.js';
+import { withRoundOption } from '../sim/scenario/move.js';
+import { parseMove } from '../sim/scenario/parse-move.js';
 import { playMessageText, playMoveMs, playSceneOf } from '../tui/picture/play-picture.js';
 import { proposerText, timerActionText, withFreshRound } from '../views/words/play-words.js';
 import { formatQuantity } from '../views/words/words.js';
 import { DiagramPane } from './diagram-pane.js';
 import { button, create, elementById, fill, showTitle } from './elements.js';
-import { showCertificate, showHeadline, showVerdict } from './moment-pane.js';
+import { showCertificate, showChecks, showHeadline, showVerdict } from './moment-pane.js';
 import type { PageData } from './page-data.js';
-import { showAddress, startPage } from './page-shell.js';
+import { refuseAddress, showAddress, startPage } from './page-shell.js';
 import { type PageScene, type PictureHit, PicturePane } from './picture-pane.js';
-import { type RunStory, runStoryOf } from './run-story.js';
+import { factsAt } from './run-scene.js';
+import { type RunStory, rowAtTime, runStoryOf } from './run-story.js';
 
 export class PlayPage {
   readonly #playground: Playground;
@@ -50,7 +53,8 @@ export class PlayPage {
       // While the field has the focus, no key of the page works.
       if (key === 'Enter' || key === 'Escape') elementById('diagram').focus({ preventScroll: true });
     });
-    const undo = (): unknown => this.#playground.undo();
+    const undo = (): unknown => this.#playground.undo() || 'no move has been made';
+    const redo = (): unknown => this.#playground.redo() || 'no move has been undone';
     startPage(
       [
         [
@@ -60,9 +64,9 @@ export class PlayPage {
         ],
         ['→ ArrowRight', 'one step forward', () => this.#move(() => this.#playground.step(1))],
         ['← ArrowLeft', 'one step back', () => this.#move(() => this.#playground.step(-1))],
-        ['Space', 'play the next step of the scenario', () => this.#play(this.#state.scenarioProgress?.nextCommand)],
+        ['Space', 'play the next step of the scenario', () => this.#move(() => this.#playground.playNextStep())],
         ['u', 'undo the last move', () => this.#act(undo)],
-        ['U', 'redo the last undone move', () => this.#act(() => this.#playground.redo())],
+        ['U', 'redo the last undone move', () => this.#act(redo)],
         ['j ArrowDown', 'next message', () => this.#chooseMessage(this.#message + 1)],
         ['k ArrowUp', 'previous message', () => this.#chooseMessage(this.#message - 1)],
         ['d', 'deliver the selected message', () => this.#play(this.#chosenMessage?.deliverCommand)],
@@ -88,22 +92,36 @@ export class PlayPage {
           'show the promises and votes that led to the chosen value',
           () => elementById('why').toggleAttribute('open'),
         ],
+        ['v', 'show what was checked, and the evidence of a violation', showChecks],
         this.#picture.tableKey,
       ],
-      ({ command, friend, message, row, act }) => {
+      ({ command, friend, message, row, act, event, time, who }) => {
         if (act === 'propose') this.#propose();
         if (command !== undefined) this.#play(command);
-        if (friend !== undefined) this.#friend = Number(friend);
+        if (friend !== undefined) this.#chooseFriend(Number(friend));
         if (message !== undefined) this.#message = Number(message);
         if (row !== undefined) this.#returnTo(Number(row));
+        if (event !== undefined) this.#returnTo(this.#story.rowAt(Number(event)));
+        if (time !== undefined) this.#returnTo(rowAtTime(this.#story, Number(time), who ?? ''));
         this.#show();
       },
     );
-    const progress = /^#step-(\d{1,4})$/.exec(location.hash)?.[1];
-    for (let step = 1; step < Number(progress ?? (question === undefined ? 1 : script.steps.length)); step++)
-      this.#playground.playNextStep();
+    const stepCount = script.steps.length;
+    const openAddress = (): void => this.#openAddress(location.hash, question === undefined ? 1 : stepCount, stepCount);
+    addEventListener('hashchange', openAddress);
+    openAddress();
     film.setAttribute('value', this.#state.freshProposal?.value ?? 'Oppenheimer');
-    this.#act(() => {});
+  }
+
+  /** Plays the scenario up to the step that the address names, or else up to `openingStep`. */
+  #openAddress(hash: string, openingStep: number, stepCount: number): void {
+    const named = Number(/^#step-(\d{1,4})$/.exec(hash)?.[1]);
+    const isStep = named >= 1 && named <= stepCount;
+    this.#act(() => {
+      this.#playground.undo(this.#state.playedCommands.length);
+      for (let step = 1; step < (isStep ? named : openingStep); step++) this.#playground.playNextStep();
+    });
+    if (!isStep && hash !== '') refuseAddress(hash, `expected a step from "#step-1" to "#step-${stepCount}"`);
   }
 
   get #state(): PlayState {
@@ -124,8 +142,8 @@ export class PlayPage {
     this.#play(this.#state.scenarioProgress?.nextCommand ?? this.#chosenMessage?.deliverCommand);
   }
 
-  #play(command: string | null | undefined): void {
-    if (command != null) this.#move(() => this.#playground.playCommand(command));
+  #play(command: string | undefined): void {
+    this.#move(() => (command === undefined ? 'no message is in flight' : this.#playground.playCommand(command)));
   }
 
   /** Acts, and lets the messages travel. */
@@ -150,10 +168,9 @@ export class PlayPage {
   }
 
   #propose(): void {
-    const film = elementById<HTMLInputElement>('film')
-      .value.replace(/[\s=]+/g, ' ')
-      .trim();
-    if (film !== '') this.#startBallot(`propose ${this.#friendName} value=${film}`);
+    const value = elementById<HTMLInputElement>('film').value.trim();
+    const command = withFreshRound(`propose ${this.#friendName} value=${value}`, this.#state);
+    this.#move(() => problemOfValue(value, command) ?? this.#playground.playCommand(command));
   }
 
   #startBallot(command: string): void {
@@ -175,6 +192,7 @@ export class PlayPage {
 
   #chooseFriend(index: number): void {
     this.#friend = index % this.#state.friends.length;
+    fill('chosen', `Selected: ${this.#friendName}.`);
     this.#show();
   }
 
@@ -183,9 +201,8 @@ export class PlayPage {
     const event = this.#story.rows[row]?.event ?? 0;
     const { playedCommands } = this.#state;
     const last = playedCommands.findIndex(({ eventCount }) => eventCount >= event);
-    if (last !== -1 && last < playedCommands.length - 1) {
-      this.#act(() => this.#playground.undo(playedCommands.length - 1 - last));
-    }
+    if (last === -1 || last === playedCommands.length - 1) fill('notice', 'That happened in the move that is shown.');
+    else this.#act(() => this.#playground.undo(playedCommands.length - 1 - last));
   }
 
   /** Performs an action and shows its result. `act` may return the reason why the action is impossible. */
@@ -214,16 +231,22 @@ export class PlayPage {
       (scenarioProgress?.nextComment ?? []).map((text) => create('span', {}, `${text} `)),
     );
     const next = scenarioProgress?.nextCommand ?? null;
+    const control = (label: string, key: string, isPossible: boolean): HTMLElement => {
+      const element = button(label, { key }, key);
+      element.setAttribute('aria-disabled', String(!isPossible));
+      return element;
+    };
+    // "undo" and "redo" come first and are always there, so that they stay under the mouse.
     fill(
       'controls',
+      control('undo', 'u', canUndo),
+      control('redo', 'U', canRedo),
       next === null ? [] : [button(`next: ${scenarioProgress?.nextSentence}`, { key: 'Space' }, '→')],
-      canUndo ? [button('undo', { key: 'u' }, 'u')] : [],
-      canRedo ? [button('redo', { key: 'U' }, 'U')] : [],
     );
     const moment = this.#story.feed.timeline.momentAt(this.#story.feed.timeline.total);
     showHeadline({ ...moment, elapsedMs: moment.cluster.lastRecordAtMs, playState: this.#state });
     showVerdict(moment, this.#story, null, true);
-    showCertificate(this.#story, moment.event);
+    showCertificate(this.#story, factsAt(this.#story, this.#story.rows.length - 1, moment));
     this.#showPicture();
     this.#showMessages();
     this.#showFriends();
@@ -311,4 +334,14 @@ export class PlayPage {
       ),
     );
   }
+}
+
+/** Returns why the command would not propose the value as it was typed, or null if it would. */
+function problemOfValue(value: string, command: string): string | null {
+  if (value === '') return 'the field is empty; type a value, such as Alien';
+  const move = parseMove(command);
+  if (move.ok && move.value.type === 'propose' && withRoundOption(move.value).value === value) return null;
+  return value.split(/\s+/).join(' ') === value
+    ? `"${value}" has a word that reads as an option of the command "propose"; type it without the "="`
+    : 'the words of a value must be separated by single spaces';
 }

@@ -3,213 +3,251 @@
  * protocol code and checker, and replays the run from its preset and seed. The user can make changes only in the part
  * of the recording that the replay reproduces exactly.
  */
-import { pushAll } from '../collections/long-lists.js';
 import { createExpectation } from '../checker/expectation.js';
-import { canRepeatSteps, createMachine } from '../protocols/machines.js';
-import type { SessionRequest } from '../schema/session.js';
-import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
-import { planEndMsOf } from '../schema/planned-requests.js';
-import { simulatedPace } from '../sim/world/world.js';
-import { isDeepEqual } from '../sim/retrace.js';
-import { createSimulatedSession } from '../sim/simulated-session.js';
-import { messageKeyText } from '../views/trace/step.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { allNodes, labelOf } from '../paxos/configuration.js';
+import { labelOf } from '../paxos/configuration.js';
 import type { MessageKey } from '../paxos/node-runner.js';
-import type { ClusterLayout } from '../paxos/layout.js';
+import { canRepeatSteps, createMachine } from '../protocols/machines.js';
+import { planEndMsOf } from '../schema/planned-requests.js';
+import type { Preset } from '../schema/preset.js';
+import { requestAccepted, requestRejected, type SessionAnswer } from '../schema/session.js';
+import type { RunStartRecord, TraceRecord } from '../schema/trace.js';
+import { walkProgram } from '../schema/walk-records.js';
+import { isDeepEqual } from '../sim/retrace.js';
+import { isScenarioPreset } from '../sim/scenario/cluster.js';
+import { answerRequest, type WorldRequest } from '../sim/simulated-session.js';
+import { isDown, releaseHeldMessage } from '../sim/world/nodes.js';
+import { createWorld, simulatedPace, type World } from '../sim/world/world.js';
+import type { PastMoment } from '../timeline/timeline.js';
+import type { Flight } from '../views/trace/flights.js';
+import { isAlive } from '../views/trace/node-view.js';
+import { messageKeyText } from '../views/trace/step.js';
+import type { Change, NodeVerb } from './changes.js';
 
-/** A what-if change, such as killing a node. It is applied right after event number `event`. */
-type Change = { readonly event: number; readonly request: SessionRequest };
-
-export type WhatIf = {
-  /** The latest event at which the user can branch off with a change. */
-  readonly lastEvent: number;
-  /**
-   * Simulates the run again with these changes, in order. Fails if a change is not allowed, by the same rules as in the
-   * dashboard.
-   */
-  branch(changes: readonly Change[]): Promise<Branch>;
-};
-
-type Branch =
-  { readonly ok: true; readonly records: readonly TraceRecord[] } | { readonly ok: false; readonly reason: string };
-
-/** A wall clock whose timers never fire. The page steps the simulation itself. */
-const stoppedClock = { nowMs: () => 0, after: () => () => {} };
 /** Minimum time for which the run continues after a change, even if everything is decided. */
 const aftermathMs = 400;
 const recordsAfterChangeMax = 10_000;
+/** If every node is down, the next record might never come. */
+const eventsWithoutRecordMax = 100_000;
 
-/**
- * Prepares what-if simulations of a recording. Returns null if the recording is not of a simulation, if it ran a user's
- * code, or if a replay diverges right at the start (for example, because the protocol code has changed).
- */
+/** Returns why no event of this run can be changed, or null if the page can simulate it. */
+export function whyUnchangeable({ program, preset }: RunStartRecord): string | null {
+  if (!canRepeatSteps(preset.configuration)) return "it ran a user's code, which this page does not contain";
+  if (program === walkProgram) return 'it is a random walk, which has no clock to go on with';
+  if (program !== 'simulation') return 'it was recorded from real processes, which this page cannot run again';
+  return isScenarioPreset(preset) ? 'it follows a scenario, which fixes every step' : null;
+}
+
+export type WhatIf = {
+  /** The replay of the recording, without changes. */
+  readonly original: Replay;
+  readonly recordedEndMs: number;
+  /** The latest event at which the user can branch off with a change. */
+  readonly lastEvent: number;
+  /** Simulates the run again, and makes these changes in order. The replay stops at the last one. */
+  replayWith(changes: readonly Change[]): Changed;
+};
+
+type Changed = { readonly ok: true; readonly replay: Replay } | { readonly ok: false; readonly reason: string };
+
+/** Prepares what-if simulations of a recording. Returns null if `whyUnchangeable` has a reason. */
 export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
   const [run] = recorded;
-  if (run?.kind !== 'run' || run.program !== 'simulation' || !canRepeatSteps(run.preset.configuration)) return null;
-  // Version 0.1.0 of `sim` could run at one speed (`headlessPace`) and record another (`pace`). So we replay at both
-  // speeds, and keep the one that reproduces more of the recording.
-  const paces = [run.preset.headlessPace ?? 'full', run.preset.pace];
-  const [best] = paces
-    .map((pace) => ({ pace, equalCount: countEqualRecords(run, pace, recorded) }))
-    .sort((one, other) => other.equalCount - one.equalCount);
-  if (best === undefined || best.equalCount < 2) return null;
-  const { pace, equalCount } = best;
+  if (run?.kind !== 'run' || whyUnchangeable(run) !== null) return null;
+  const replayAt = (pace: Preset['pace']) => {
+    const original = new Replay(run, pace);
+    return { pace, original, equalCount: original.runWhileEqualTo(recorded) };
+  };
+  // `sim` runs at one speed (`headlessPace`), and the dashboard at another (`pace`). A recording does not say which, so
+  // we replay at both speeds, and keep the one that reproduces more of it.
+  const headless = replayAt(run.preset.headlessPace ?? 'full');
+  const watched = replayAt(run.preset.pace);
+  const { pace, original, equalCount } = watched.equalCount > headless.equalCount ? watched : headless;
   // A replay does not produce the recording's final `end` record. We still let the user branch off there.
   const isOnlyEndMissing = equalCount === recorded.length - 1 && recorded.at(-1)?.kind === 'end';
+  const lastEvent = isOnlyEndMissing ? recorded.length : equalCount;
   return {
-    lastEvent: isOnlyEndMissing ? recorded.length : equalCount,
-    branch([first, ...later]) {
-      // A change (such as killing a node) must follow an event that the replay produces. If the user picked the final
-      // `end` record, we apply the change one event earlier.
+    original,
+    recordedEndMs: recorded.at(-1)?.atMs ?? 0,
+    lastEvent,
+    replayWith([first, ...later]) {
+      if (first !== undefined && first.event > lastEvent)
+        return { ok: false, reason: `this page can repeat the run only up to event ${lastEvent}` };
+      // A change at the final `end` record is made one event earlier.
       const changes = first === undefined ? [] : [{ ...first, event: Math.min(first.event, equalCount) }, ...later];
-      return simulateBranch(run, pace, changes, recorded.at(-1)?.atMs ?? 0);
+      return makeChanges(() => new Replay(run, pace), changes);
     },
   };
 }
 
-type Pace = RunStartRecord['preset']['pace'];
-
-function simulate({ preset }: RunStartRecord, pace: Pace) {
-  const options = { preset: { ...preset, pace }, seed: preset.seed, createMachine, wallClock: stoppedClock };
-  const session = createSimulatedSession({ ...options, isRunning: false });
-  const records: TraceRecord[] = [];
-  session.subscribe((batch) => pushAll(records, batch));
-  return { session, records };
-}
-
-function countEqualRecords(run: RunStartRecord, pace: Pace, recorded: readonly TraceRecord[]): number {
-  const { session, records } = simulate(run, pace);
-  let equalCount = 1; // Skip record 0. It holds the speed setting, which may differ in this replay.
-  do {
-    for (; equalCount < records.length; equalCount++) {
-      if (!isDeepEqual(records[equalCount], recorded[equalCount])) return equalCount;
+function makeChanges(start: () => Replay, changes: readonly Change[]): Changed {
+  let replay = start();
+  for (const change of changes) {
+    if (change.event < (replay.made.at(-1)?.change.event ?? 0))
+      return { ok: false, reason: 'the changes are not in the order of their events' };
+    if (!replay.runToChange(change)) return { ok: false, reason: `the run has no event ${change.event}` };
+    const answer = replay.make(change);
+    if (answer.ok) continue;
+    // The picture draws a message until the step that handles it is on disk. By then it has left the network.
+    const arrival = 'message' in change ? replay.arrivalOf(change.message, change.node) : undefined;
+    if (arrival === undefined) return answer;
+    const { made, configuration } = replay;
+    if (arrival < (made.at(-1)?.worldEvents ?? 0)) {
+      const receiver = labelOf(configuration, change.node);
+      return { ok: false, reason: `this message had reached ${receiver} before your last change` };
     }
-  } while (equalCount < recorded.length && session.clock.step());
-  return Math.min(equalCount, recorded.length);
-}
-
-async function simulateBranch(
-  run: RunStartRecord,
-  pace: Pace,
-  changes: readonly Change[],
-  recordedEndMs: number,
-): Promise<Branch> {
-  const { session, records } = simulate(run, pace);
-  for (const { event, request } of changes) {
-    while (records.length < event && session.clock.step());
-    // Only in a pause can a message be taken off the network.
-    if (request.type === 'held') await session.request({ type: 'pause-cluster' });
-    const answer = await session.request(request);
-    if (request.type === 'held') await session.request({ type: 'resume-cluster' });
-    session.clock.stop();
-    if (!answer.ok) return answer;
+    replay = start();
+    for (const each of [...made, { change, worldEvents: arrival, isBeforeArrival: true }]) {
+      replay.runToWorldEvent(each.worldEvents);
+      replay.make(each.change, each.isBeforeArrival);
+    }
   }
-  const expectation = createExpectation();
-  let foldedCount = 0;
-  const changedAtMs = records.at(-1)?.atMs ?? 0;
-  const limitMs =
-    Math.max(changedAtMs, planEndMsOf(run.preset) * simulatedPace(pace).timeScale) + run.preset.expect.withinMs;
-  const lastRecord = records.length + recordsAfterChangeMax;
-  const isOver = (): boolean => {
-    for (const record of records.slice(foldedCount)) expectation.fold(record);
-    foldedCount = records.length;
-    const atMs = records.at(-1)?.atMs ?? 0;
-    if (atMs <= Math.max(changedAtMs + aftermathMs, recordedEndMs)) return false;
-    return expectation.state(0).state === 'held' || atMs > limitMs;
-  };
-  while (records.length < lastRecord && !isOver() && session.clock.step());
-  await session.close();
-  return { ok: true, records: [run, ...records.slice(1)] };
+  return { ok: true, replay };
 }
 
-// The URL fragment (after `#`) encodes a point in the run and the what-if changes up to that point, so that a teacher
-// can share them in a link. Example: `event-187,kill-p2` means "go to event 187, then kill p2".
-
-const requestsByVerb = {
-  kill: (node: NodeId): SessionRequest => ({ type: 'kill', node }),
-  restart: (node: NodeId): SessionRequest => ({ type: 'restart', node, wipe: false }),
-  'cut-off': (node: NodeId): SessionRequest => ({ type: 'loss', node, lossRatio: 1 }),
-  heal: (node: NodeId): SessionRequest => ({ type: 'loss', node, lossRatio: 0 }),
-};
-export type NodeVerb = keyof typeof requestsByVerb;
-export type MessageVerb = 'drop' | 'duplicate';
-
-/** For each kind of change, the word that describes the node or the message afterwards. */
-export const changeNames: { readonly [verb in NodeVerb | MessageVerb]: string } = {
-  kill: 'killed',
-  restart: 'restarted',
-  'cut-off': 'cut off',
-  heal: 'connected again',
-  drop: 'lost',
-  duplicate: 'duplicated',
+/** A change, and when the simulation made it: after so many events of the world, and so many records. */
+export type MadeChange = {
+  readonly change: Change;
+  readonly worldEvents: number;
+  readonly recordCount: number;
+  /** Whether it was made earlier than the user asked, since the receiver had the message by then. */
+  readonly isBeforeArrival: boolean;
 };
 
-/** A change of a node, such as `kill-p2` in the URL, or of a message to it: `drop-a4-2.0.17.1` ends in its key. */
-export type ChangeSubject =
-  | { readonly verb: NodeVerb; readonly node: NodeId }
-  | { readonly verb: MessageVerb; readonly node: NodeId; readonly message: MessageKey };
+/** The counts are those just before the message arrived. */
+type Arrival = Pick<MadeChange, 'worldEvents' | 'recordCount'> & { readonly to: NodeId; readonly wasDown: boolean };
 
-/** A what-if change that happens right after event number `event`. */
-export type NamedChange = ChangeSubject & { readonly event: number };
+const requestsByVerb: { readonly [verb in NodeVerb]: (node: NodeId) => WorldRequest } = {
+  kill: (node) => ({ type: 'kill', node }),
+  restart: (node) => ({ type: 'restart', node, wipe: false }),
+  'cut-off': (node) => ({ type: 'loss', node, lossRatio: 1 }),
+  heal: (node) => ({ type: 'loss', node, lossRatio: 0 }),
+};
 
-export const changeOf = (change: NamedChange): Change => ({
-  event: change.event,
-  request:
-    'message' in change
-      ? { type: 'held', node: change.node, message: change.message, how: change.verb }
-      : requestsByVerb[change.verb](change.node),
-});
+/** One simulation of the run. It never pauses the cluster, since a pause completes all disk writes at once. */
+export class Replay {
+  readonly records: TraceRecord[] = [];
+  readonly made: MadeChange[] = [];
+  readonly world: World;
+  readonly #preset: Preset;
+  /** The keys of all messages that have left their sender. A planned crash can keep one that the trace shows. */
+  readonly #sent = new Set<string>();
+  /** The newest arrival of each message. */
+  readonly #arrivals = new Map<string, Arrival>();
 
-/**
- * The parsed URL fragment (after "#"). The page applies `changes` and then shows event number `event`. If `event` is
- * null, it shows the moment after the last change.
- */
-type PageAddress = { readonly changes: readonly NamedChange[]; readonly event: number | null };
+  constructor(run: RunStartRecord, pace: Preset['pace']) {
+    this.#preset = { ...run.preset, pace };
+    this.world = createWorld({
+      preset: this.#preset,
+      seed: run.preset.seed,
+      pace: simulatedPace(pace),
+      createMachine,
+      onRecord: (record) => this.records.push(record.kind === 'run' ? run : record),
+      bottleneck: ({ key }) => {
+        this.#sent.add(messageKeyText(key));
+        return 0;
+      },
+    });
+  }
 
-export function formatAddress({ changes, event }: PageAddress, configuration: ClusterLayout): string {
-  let last = 0;
-  const parts = changes.flatMap((change) => {
-    const key = 'message' in change ? `-${messageKeyText(change.message).replaceAll(' ', '.')}` : '';
-    const name = `${change.verb}-${encodeURIComponent(labelOf(configuration, change.node))}${key}`;
-    const isLater = change.event !== last;
-    last = change.event;
-    return isLater ? [`event-${change.event}`, name] : [name];
-  });
-  return `#${[...parts, ...(event === null ? [] : [`event-${event}`])].join()}`;
-}
+  get configuration(): Preset['configuration'] {
+    return this.#preset.configuration;
+  }
 
-/** Parses a URL fragment written by `formatAddress`. Returns null if it is not valid for this run. */
-export function parseAddress(hash: string, configuration: ClusterLayout): PageAddress | null {
-  const changes: NamedChange[] = [];
-  let event: number | null = null;
-  let last = 0;
-  for (const part of hash.replace(/^#/, '').split(',')) {
-    const [, number] = /^event-(\d{1,9})$/.exec(part) ?? [];
-    if (number !== undefined) {
-      event = Number(number);
-      last = event;
-      continue;
+  /** Returns how many records are the same as in the recording. */
+  runWhileEqualTo(recorded: readonly TraceRecord[]): number {
+    let count = 1;
+    while (count < recorded.length && this.runToRecord(count + 1) && isDeepEqual(this.records[count], recorded[count]))
+      count++;
+    return count;
+  }
+
+  /** Runs until there are `count` records, or more if one event writes several. Returns false if they never come. */
+  runToRecord(count: number): boolean {
+    const { records, world } = this;
+    while (records.length < count) {
+      const before = records.length;
+      const eventsMax = world.eventCount() + eventsWithoutRecordMax;
+      while (records.length === before && world.eventCount() < eventsMax && this.#advance());
+      if (records.length === before) return false;
     }
-    const subject = parseSubject(part, configuration);
-    if (subject === null || last === 0) return null;
-    changes.push({ event: last, ...subject });
-    event = null;
+    return true;
   }
-  return { changes, event };
-}
 
-function parseSubject(part: string, configuration: ClusterLayout): ChangeSubject | null {
-  const nodeNamed = (name: string): NodeId | undefined =>
-    allNodes(configuration).find((each) => encodeURIComponent(labelOf(configuration, each)) === name);
-  const [, how, receiver = '', key = ''] = /^(drop|duplicate)-(.+)-(\d{1,9}(?:\.\d{1,9}){3})$/.exec(part) ?? [];
-  if (how === 'drop' || how === 'duplicate') {
-    const [from = 0, incarnation = 0, step = 0, index = 0] = key.split('.').map(Number);
-    const node = nodeNamed(receiver);
-    const message = { from: from as NodeId, incarnation, step, part: index };
-    return node === undefined ? null : { verb: how, node, message };
+  /** Runs up to the event of a change. Returns false if a branch with the changes so far would end before it. */
+  runToChange({ event }: Change): boolean {
+    const last = this.made.at(-1);
+    this.runToRecord(last === undefined ? event : Math.min(event, last.recordCount + recordsAfterChangeMax));
+    // The branch has one more record: its end.
+    return event <= this.records.length + 1;
   }
-  const verb = (Object.keys(requestsByVerb) as NodeVerb[]).find((each) => part.startsWith(`${each}-`));
-  const node = verb && nodeNamed(part.slice(verb.length + 1));
-  return verb === undefined || node === undefined ? null : { verb, node };
+
+  runToWorldEvent(count: number): void {
+    while (this.world.eventCount() < count && this.#advance());
+  }
+
+  /** Runs until the goal of the preset is met or overdue, but at least until `recordedEndMs`. */
+  runToEnd(recordedEndMs: number): void {
+    const { records, world } = this;
+    const { expect, pace } = this.#preset;
+    const expectation = createExpectation();
+    let foldedCount = 0;
+    const changedAtMs = world.nowMs();
+    const limitMs = Math.max(changedAtMs, planEndMsOf(this.#preset) * simulatedPace(pace).timeScale) + expect.withinMs;
+    const lastRecord = (this.made.at(-1)?.recordCount ?? 0) + recordsAfterChangeMax;
+    const isOver = (): boolean => {
+      for (const record of records.slice(foldedCount)) expectation.fold(record);
+      foldedCount = records.length;
+      const atMs = records.at(-1)?.atMs ?? 0;
+      if (atMs <= Math.max(changedAtMs + aftermathMs, recordedEndMs)) return false;
+      return expectation.state(0).state === 'held' || atMs > limitMs;
+    };
+    while (records.length < lastRecord && !isOver() && this.runToRecord(records.length + 1));
+    world.nodes.trace.writeSupervisorRecord({ kind: 'end', reason: 'the run was ended' });
+  }
+
+  make(change: Change, isBeforeArrival = false): SessionAnswer {
+    const place = { worldEvents: this.world.eventCount(), recordCount: this.records.length };
+    const answer = this.#answer(change);
+    if (answer.ok) this.made.push({ change, ...place, isBeforeArrival });
+    return answer;
+  }
+
+  /** Returns the number of the world's events before the message arrived at `to`, if it has. */
+  arrivalOf(message: MessageKey, to: NodeId): number | undefined {
+    const arrival = this.#arrivals.get(messageKeyText(message));
+    return arrival?.to === to ? arrival.worldEvents : undefined;
+  }
+
+  /** Returns why a message that the picture shows at this moment cannot be changed, or null if it can. */
+  whyMessageIsFixed({ key, to, state, fate }: Flight, { event, cluster }: PastMoment): string | null {
+    const receiver = labelOf(this.configuration, to);
+    const arrival = this.#arrivals.get(messageKeyText(key));
+    const node = cluster.nodes.get(to);
+    if (node === undefined || !isAlive(node)) return `${receiver} is down, so this message reaches nobody`;
+    if (fate.end === 'no receiver' || (arrival?.wasDown === true && arrival.recordCount < event))
+      return `this message was lost while ${receiver} was down`;
+    if (state === 'lost') return 'this message is already lost';
+    return this.#sent.has(messageKeyText(key)) ? null : 'its sender crashes before this message leaves';
+  }
+
+  #answer(change: Change): SessionAnswer {
+    const { world } = this;
+    if (!('message' in change)) return answerRequest(world, this.#preset, requestsByVerb[change.verb](change.node));
+    const { node, message, verb } = change;
+    if (releaseHeldMessage(world.nodes, node, message, verb) || world.pause.release(node, message, verb))
+      return requestAccepted;
+    return requestRejected(`no such message is on its way to ${labelOf(this.configuration, node)}`);
+  }
+
+  #advance(): boolean {
+    const { world, records } = this;
+    const datagram = world.nextDatagram();
+    if (datagram !== null) {
+      const { key, to } = datagram;
+      const counts = { worldEvents: world.eventCount(), recordCount: records.length };
+      this.#arrivals.set(messageKeyText(key), { ...counts, to, wasDown: isDown(world.nodes, to) });
+    }
+    return world.advance();
+  }
 }

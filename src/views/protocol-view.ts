@@ -15,12 +15,12 @@ import { type DiagramWords, plainDiagramWords } from './diagram/diagram-words.js
 import type { Effect, Timer } from '../paxos/effect.js';
 import type { EventLogLine, Narrator } from './sentences/sentence.js';
 import { type MarkOfEvent, plainMark } from './diagram/event-marks.js';
-import type { NodeTableContent, ShownRun } from './cluster/node-cells.js';
+import type { CellText, ShownRun } from './cluster/node-cells.js';
 import type { NodeTracker } from './cluster/node-steps.js';
 import type { Preset } from '../schema/preset.js';
 import type { TraceRecord } from '../schema/trace.js';
 import { plainNews, type ProtocolNews } from './sentences/plain-news.js';
-import { plainNodeTable } from './cluster/plain-cells.js';
+import { hostedCellText } from './cluster/plain-cells.js';
 import { plainTracker } from './cluster/plain-tracker.js';
 import { valueBytesMax } from '../schema/wire/messages.js';
 import { protocolLayouts } from '../protocols/layouts.js';
@@ -37,7 +37,8 @@ export type ProtocolView = {
   readonly news: ProtocolNews;
   /** Keeps the protocol's fields of the nodes and of the cluster up to date. */
   createTracker(preset: Preset): NodeTracker;
-  readonly nodeTable: NodeTableContent;
+  /** A node's state in a few characters, for a table that has no room for a full row per node. */
+  readonly shortNodeText: CellText;
   /** What has been decided so far, for a header. `seesAllVotes` is false if the trace has gaps, or lacks steps. */
   outcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome;
   /** What has become of the newest typed request; null if there is none, or if it is under way. */
@@ -100,7 +101,7 @@ type Explanations = {
 export const plainView: ProtocolView = {
   news: plainNews,
   createTracker: () => plainTracker,
-  nodeTable: plainNodeTable,
+  shortNodeText: hostedCellText,
   outcome: (run, seesAllVotes) =>
     protocolLayouts[run.cluster.protocol].unit === 'decree'
       ? decreeOutcome(run, seesAllVotes)

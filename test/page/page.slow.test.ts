@@ -5,6 +5,7 @@ import path from 'node:path';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { broadcastScreen } from '../../src/protocols/broadcast/screen/screen.js';
 import { start } from '../cli/program.js';
 import { type Chromium, chromiumPath, load, setWindow, startChromium, waitFor } from './chromium.js';
 import { lacksUnless } from '../needs.js';
@@ -105,7 +106,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
     await openRun2('#event-187');
     for (const key of 'fx') await tab.keyboard.press(key);
-    await waitFor(tab, `${drawn('✕')} && ${textOf('branches')}.includes("With p2's message to a3 lost")`);
+    await waitFor(tab, `${drawn('✕')} && ${textOf('branches')}.includes("Branch, with p2's message to a3 lost")`);
     await waitFor(tab, "location.hash.includes('drop')");
     const address = String(await tab.evaluate('location.hash'));
     expect(address).toMatch(/^#event-187,drop-a3-[\d.]+$/);
@@ -230,22 +231,210 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(chromium.problems).toEqual([]);
   });
 
-  test("a client's request spans the columns before its decision", async () => {
-    await run(
-      'export',
-      path.join(import.meta.dirname, 'recordings/live-run.ndjson'),
-      '--as',
-      'html',
-      '--out',
-      file('run.html'),
+  /** The words after `paxos-tui` that write each kind of page to OUT, in one or two commands. */
+  const sim = (...words: readonly string[]) => [
+    ['sim', ...words, '--record', 'OUT.ndjson'],
+    ['export', 'OUT.ndjson', '--as', 'html', '--out', 'OUT'],
+  ];
+  const makers = {
+    run2: sim('run2'),
+    run3: sim('run3', '--seed', '4'),
+    multicast: sim('multicast', '--seed', '4'),
+    counted: sim('replicas', '--set', 'trace=decisions'),
+    adopt: sim('adopt', '--seed', '4'),
+    raft: sim('examples/raft.mjs'),
+    live: [['export', path.join(import.meta.dirname, 'recordings/live-run.ndjson'), '--as', 'html', '--out', 'OUT']],
+    duel: [['lecture', 'duel', '--handout', 'OUT']],
+    play: [['play', 'case-1', '--as', 'html', '--out', 'OUT']],
+    votes: [['play', '--votes', '(20,x) (20,x) -', '--as', 'html', '--out', 'OUT']],
+  };
+  async function openKind(kind: keyof typeof makers, hash = ''): Promise<void> {
+    const out = file(`kind-${kind}${kind === 'duel' ? '' : '.html'}`);
+    if (!existsSync(out))
+      for (const words of makers[kind]) await run(...words.map((word) => word.replace(/^OUT/, out)));
+    await setWindow(chromium, { ...wide, height: 720 });
+    await open(kind === 'duel' ? path.join(out, 'run-1.html') : out, hash);
+    await waitFor(tab, `location.hash !== '' && ${textOf('actions')} !== ''`);
+  }
+  async function press(...keys: readonly string[]): Promise<void> {
+    for (const key of keys) await tab.keyboard.press(key);
+  }
+  const select = (label: string): Promise<unknown> =>
+    tab.evaluate(`[...document.querySelectorAll('#nodes button')].find((b) => b.textContent === '${label}').click()`);
+  const tableRow = (selector: string): Promise<unknown> =>
+    tab.evaluate(`[...document.querySelector('#nodes ${selector}').cells].map((c) => c.colSpan + ' ' + c.textContent)`);
+
+  test("the table has the dashboard's columns, and a client's request spans those before its decision", async () => {
+    await openKind('multicast');
+    const titles = broadcastScreen.columns(120).map(({ title }) => `1 ${title.trim()}`);
+    expect(await tableRow('thead tr')).toEqual(titles);
+    await openKind('live');
+    await press('G');
+    expect(await tableRow('tbody tr:last-child')).toEqual(
+      expect.arrayContaining(['1 client', '3 wants "210" to be chosen', '1 210']),
     );
-    await open(file('run.html'));
-    await tab.keyboard.press('G');
-    const cells = "[...document.querySelectorAll('#nodes tbody tr:last-child td')]";
-    expect(await tab.evaluate(`${cells}.map((cell) => cell.colSpan + ' ' + cell.textContent)`)).toEqual([
-      '4 wants "210" to be chosen',
-      '1 210',
-    ]);
+  });
+
+  test('a killed node is dead at once, and V twice returns to the same place', async () => {
+    await openKind('run2', '#event-187,kill-p2');
+    expect(await shown('actions')).toContain('restarted r');
+    await openKind('run3');
+    expect(await shown('shown')).toBe('Original run');
+    for (const label of ['a1', 'a2']) {
+      await select(label);
+      await press('X');
+    }
+    await press('G');
+    await select('a1');
+    await press('r', 'G');
+    const end = await shown('when');
+    await press('V');
+    expect(await shown('shown')).toBe('Original run');
+    await press('V');
+    expect([await shown('shown'), await shown('when')]).toEqual(['Branch', end]);
+  });
+
+  test.each([
+    ['run2', '#event-187,kill-p2.', 'expected an event'],
+    ['run2', '#event-187,kill-zz', 'expected an event'],
+    ['run2', '#event-187,kill-p2,kill-p2', 'p2'],
+    ['run2', '#event-9999', 'the run has only'],
+    ['live', '#event-40,kill-p0', 'real processes'],
+    ['play', '#step-999', 'expected a step'],
+  ] as const)('the page %s says why it cannot open %s, and keeps the address', async (kind, hash, reason) => {
+    await openKind(kind, hash);
+    expect(await shown('notice')).toMatch(new RegExp(`^This page cannot open the link "${hash}": .*${reason}`));
+    await waitFor(tab, `location.hash === '${hash}'`);
+  });
+
+  test.each([
+    ['live', 'real processes'],
+    ['raft', "a user's code"],
+    ['duel', 'a scenario'],
+  ] as const)('the page %s says that it cannot branch, and lists no key for that', async (kind, reason) => {
+    await openKind(kind);
+    expect(await shown('actions')).toContain(reason);
+    expect(await shown('help')).not.toContain('see what happens if');
+  });
+
+  test.each([
+    ['raft', 'This page cannot tell'],
+    ['counted', 'did not record each step'],
+  ] as const)('y does not deny the decisions of %s', async (kind, reason) => {
+    await openKind(kind);
+    await press('G', 'y');
+    await waitFor(tab, `${textOf('certificate')} !== ''`);
+    expect(await shown('certificate')).toContain(reason);
+  });
+
+  test("a lecture's text follows the event that is shown", async () => {
+    const isAt = (step: string): Promise<void> => waitFor(tab, `${textOf('lecture')}.startsWith('${step} of 7')`);
+    await openKind('duel');
+    await isAt('Step 1');
+    await tab.click('#lecture a:last-child');
+    await isAt('Step 2');
+    await tab.goBack();
+    await isAt('Step 1');
+    await press('G');
+    await isAt('Step 7');
+    await press('g');
+    await isAt('Before step 1');
+  });
+
+  test('h keeps the current row in view, and tells nothing of the future', async () => {
+    await openKind('run3');
+    await press('h');
+    const isInView = `(([row, pane]) => row?.top >= pane.top && row.bottom <= pane.bottom)(
+      ['.row[aria-selected=true]', '#diagram'].map((each) => document.querySelector(each)?.getBoundingClientRect()))`;
+    for (let step = 0; step < 7; step++) {
+      await press('ArrowRight');
+      expect(await tab.evaluate(isInView)).toBe(true);
+    }
+    await openKind('adopt');
+    await press('n', 'n', ',', ',');
+    const texts = (): Promise<string[]> =>
+      Promise.all(['#sentence', '.row[aria-selected=true]', 'header'].map((each) => tab.innerText(each)));
+    const future = /does not reach|hears of that vote/;
+    expect((await texts()).filter((text) => future.test(text))).toHaveLength(3);
+    await press('h');
+    expect((await texts()).filter((text) => future.test(text))).toEqual([]);
+  });
+
+  test('in the playground, undo stays under the mouse, and a changed address is played', async () => {
+    await openKind('play', '#step-3');
+    await click("[...document.querySelectorAll('.move')].findLast((each) => each.dataset.message).children[1]");
+    const { x = 0, y = 0 } = (await tab.locator('[data-key=u]').boundingBox()) ?? {};
+    for (const count of ['3', '2']) {
+      await tab.mouse.click(x + 10, y + 10);
+      expect(await shown('when')).toMatch(new RegExp(`^${count} `));
+    }
+    await tab.evaluate("location.hash = '#step-5'");
+    await waitFor(tab, `${textOf('when')}.startsWith('5 ')`);
+  });
+
+  test.each([
+    ['play', 'E=mc2', 'when', 'submits "E=mc2".'],
+    ['votes', 'a round=3', 'when', 'submits "a round=3", for round 21.'],
+    ['play', '', 'notice', 'the field is empty'],
+    ['play', 'a  b', 'notice', 'single spaces'],
+    ['play', 'a round=3', 'notice', 'reads as an option'],
+    ['play', 'a to=Ben', 'notice', 'reads as an option'],
+  ] as const)('the page %s proposes %j as typed, or says why not', async (kind, value, id, text) => {
+    await openKind(kind);
+    await tab.fill('#film', value);
+    await tab.click('[data-act=propose]');
+    expect(await shown(id)).toContain(text);
+  });
+
+  /** Clicks each button, each time from the state of `hash`. Returns the labels of those that changed nothing. */
+  const idleButtons = (hash: string): Promise<unknown> =>
+    tab.evaluate(`(async () => {
+      const all = (selector) => [...document.querySelectorAll(selector)];
+      const look = () => all('header, main, footer').map((each) => each.outerHTML).join() + help.open + document.documentElement.style.cssText;
+      const settle = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+      const reset = async () => {
+        for (const each of all('#hide[aria-pressed=true], #tabled[aria-pressed=true]')) each.click();
+        if (window.play?.textContent.startsWith('Pause')) play.click();
+        help.close();
+        diagram.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
+        history.replaceState(null, '', '${hash}');
+        dispatchEvent(new Event('hashchange'));
+        checked.open = false;
+        why.open = true;
+        await settle();
+        notice.replaceChildren();
+      };
+      await reset();
+      const idle = [];
+      for (let index = 0; index < all('button').length; index++) {
+        const each = all('button')[index];
+        const before = look();
+        each.click();
+        if (look() === before) idle.push(each.textContent);
+        await reset();
+      }
+      return idle;
+    })()`);
+
+  test.each([
+    ['run3', '#event-1'],
+    ['run3', '#event-65,kill-a1,event-120'],
+    ['adopt', '#event-114'],
+    ['raft', '#event-261'],
+    ['live', '#event-80'],
+    ['duel', '#event-104'],
+    ['play', '#step-1'],
+    ['play', '#step-7'],
+    ['votes', ''],
+  ] as const)('each button of the page %s%s changes something, or gives a reason', async (kind, hash) => {
+    await openKind(kind, hash);
+    await tab.emulateMedia({ reducedMotion: 'reduce' });
+    await tab.evaluate(
+      "document.querySelector('header').append(Object.assign(document.createElement('button'), { textContent: 'idle' }))",
+    );
+    expect(await idleButtons(hash)).toEqual(['idle']);
+    await tab.emulateMedia({ reducedMotion: null });
+    expect(chromium.problems).toEqual([]);
   });
 
   test('HTML in titles and values is shown as text, and no character reverses text', async () => {

@@ -4,8 +4,8 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
 import { presetNamed } from '../tui/scene.js';
 
-export async function simulatedRecords(name: string): Promise<readonly TraceRecord[]> {
+export async function simulatedRecords(name: string, seed = 1): Promise<readonly TraceRecord[]> {
   const records: TraceRecord[] = [];
-  runPreset({ preset: await presetNamed(name), seed: 1, createMachine, onRecord: (record) => records.push(record) });
+  runPreset({ preset: await presetNamed(name), seed, createMachine, onRecord: (record) => records.push(record) });
   return records;
 }

@@ -5,7 +5,12 @@ import { bindingsInScopes, type KeyBinding, keyBindings } from '../../src/tui/ke
 import { helpLines } from '../../src/tui/help.js';
 import { messageNamesIn } from '../../src/views/words/message-words.js';
 import { glossary } from '../../src/views/words/glossary.js';
-import { protocolViews } from '../../src/protocols/views.js';
+import { broadcastScreen } from '../../src/protocols/broadcast/screen/screen.js';
+import { decreesScreen } from '../../src/protocols/decrees/screen/screen.js';
+import { logScreen } from '../../src/protocols/log/screen/screen.js';
+import { ownScreen } from '../../src/protocols/own/screen/screen.js';
+import { courseScreen } from '../../src/guests/screen/course.js';
+import { hostedScreen } from '../../src/guests/screen/hosted.js';
 
 const innermostScopes: readonly KeyScope[] = [
   'home',
@@ -158,7 +163,7 @@ describe('the help', () => {
   test.each([
     ...['history', 'member', 'cas', 'pending', 'throughput', 'latency', 'invoked', 'executed', 'redirect', 'pid'],
     ...['bootstrap-probe', 'bootstrap-empty', 'atomic broadcast', 'multicast', 'done', 'acks', 'catching up'],
-    ...['catch-up', 'no receiver', 'output OK so far', 'START', 'known'],
+    ...['catch-up', 'no receiver', 'output OK so far', 'START'],
   ])('has an entry for "%s"', (word) => {
     expect(helpLines(word).flatMap(({ keys }) => keys.split(', '))).toContain(word);
   });
@@ -166,12 +171,11 @@ describe('the help', () => {
   test('explains every message and every column of the node table', () => {
     const terms = helpLines('').flatMap(({ keys }) => keys.split(', '));
     const messages = (['decrees', 'log', 'broadcast'] as const).flatMap(messageNamesIn);
-    const columns = Object.values(protocolViews).flatMap(({ nodeTable: { cells, clientCells } }) => [
-      ...cells,
-      ...clientCells,
-    ]);
-    const shown = [...messages, ...columns.map(([title]) => title)];
-    expect(shown.filter((term) => term !== '' && !terms.includes(term))).toEqual([]);
+    const screens = [decreesScreen, logScreen, broadcastScreen, ownScreen, hostedScreen, courseScreen];
+    const columns = screens.flatMap((screen) => [...screen.columns(160), ...screen.clientColumns(160)]);
+    const shown = [...messages, ...new Set(columns.map(({ title }) => title.trim()))];
+    // The words in the column "state" have entries of their own.
+    expect(shown.filter((term) => !['', 'state', ...terms].includes(term))).toEqual([]);
   });
 
   test('says what a key does in each view', () => {

@@ -3,7 +3,7 @@ import { LearnedValuesFold } from '../../views/trace/learned.js';
 import type { Mark } from '../../views/diagram/event-marks.js';
 import { type MutableNode, type NodeView, emptyClientView } from '../../views/trace/node-view.js';
 import { type Naming, type Sentence, forgetfulNarrator, info } from '../../views/sentences/sentence.js';
-import { type NodeCell, type ShownRun, sameForClients } from '../../views/cluster/node-cells.js';
+import type { NodeCell, ShownRun } from '../../views/cluster/node-cells.js';
 import { type NodeTracker, sentCopiesCount } from '../../views/cluster/node-steps.js';
 import { learnedState, type RunOutcome } from '../../views/cluster/outcome.js';
 import { type ProtocolView, plainView } from '../../views/protocol-view.js';
@@ -31,7 +31,7 @@ export const courseView: ProtocolView = {
   createNarrator: () =>
     forgetfulNarrator((record, naming) => (record.kind === 'step' ? studentProgramSentences(record, naming) : null)),
   createTracker: (preset) => courseTracker(new LearnedValuesFold(preset, true)),
-  nodeTable: sameForClients(courseProgramCells, courseCellText),
+  shortNodeText: courseCellText,
   outcome: courseOutcome,
   markOf: studentProgramMark,
 };

@@ -139,11 +139,7 @@ const cellColumns = columnsByScreen(
     [[9, 17], stateColumn(cellStateText)],
     [
       ['1+', '1+'],
-      textColumn(
-        'progress',
-        (node, run) => protocolViews[run.cluster.protocol].nodeTable.shortText(node, run),
-        cellTextLook,
-      ),
+      textColumn('progress', (node, run) => protocolViews[run.cluster.protocol].shortNodeText(node, run), cellTextLook),
     ],
   ],
 );

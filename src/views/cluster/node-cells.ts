@@ -1,4 +1,4 @@
-/** The parts from which protocols make the cells of the node table. The dashboard and the web page show the same. */
+/** The parts from which protocols make the cells of the node table. */
 import type { Ballot, Proposal } from '../../paxos/ballot.js';
 import { plainWording, type Wording, wordingOf } from '../../paxos/configuration.js';
 import type { LearnedValuesView } from '../trace/learned.js';
@@ -9,25 +9,12 @@ import { formatProposal, formatThousands } from '../words/words.js';
 export type ShownRun = { readonly cluster: ClusterView };
 
 /** Returns the text of a cell. The dashboard passes the cell's `width`, which includes one space of padding. */
-type CellText = (node: NodeView, run: ShownRun, width?: number) => string;
+export type CellText = (node: NodeView, run: ShownRun, width?: number) => string;
 /** A column with its title, and the function that returns its text for a node. */
 export type NodeCell = readonly [title: string, text: CellText];
 
 export const ballotCell: NodeCell = ['ballot', ({ ballot }, run) => ballotText(ballot, run)];
 export const promisedCell: NodeCell = ['promised', ({ promisedBallot }, run) => ballotText(promisedBallot, run)];
-
-export type NodeTableContent = {
-  readonly cells: readonly NodeCell[];
-  readonly clientCells: readonly NodeCell[];
-  /** Returns a node's state in a few characters. Used when the table has no room for a full row per node. */
-  readonly shortText: CellText;
-};
-
-export const sameForClients = (cells: readonly NodeCell[], shortText: CellText): NodeTableContent => ({
-  cells,
-  clientCells: cells,
-  shortText,
-});
 
 /** Formats a ballot with the node labels of this run, as in "1.p2". */
 export const wordingIn = ({ cluster: { preset } }: ShownRun): Wording =>

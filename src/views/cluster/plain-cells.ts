@@ -1,5 +1,5 @@
 /** Cells that fit the nodes of any protocol. */
-import { type NodeCell, type ShownRun, sameForClients } from './node-cells.js';
+import type { NodeCell, ShownRun } from './node-cells.js';
 import type { NodeView } from '../trace/node-view.js';
 import { formatThousands } from '../words/words.js';
 
@@ -7,8 +7,6 @@ export const hostedProgramCells: readonly [NodeCell, NodeCell] = [
   ['answered', answeredCountText],
   ['latest', latestText],
 ];
-
-export const plainNodeTable = sameForClients(hostedProgramCells, hostedCellText);
 
 function latestText({ hostedNode, client, decidedProposal }: NodeView): string {
   if (decidedProposal !== null) return `decided ${decidedProposal.value}`;
@@ -29,7 +27,7 @@ function answeredCountText(node: NodeView, run: ShownRun): string {
  * Returns the text for the compact node table: the number of answered requests. A node
  * without any requests shows how many messages it has received, as in "12 in".
  */
-function hostedCellText(node: NodeView, run: ShownRun): string {
+export function hostedCellText(node: NodeView, run: ShownRun): string {
   const { asked, answered } = countsOf(node, run);
   return asked === 0 ? `${formatThousands(node.receivedMessages)} in` : formatThousands(answered);
 }

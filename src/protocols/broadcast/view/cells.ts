@@ -6,7 +6,6 @@ import {
   ballotText,
   learnedViewOf,
   learnerLag,
-  sameForClients,
 } from '../../../views/cluster/node-cells.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import { formatThousands } from '../../../views/words/words.js';
@@ -19,15 +18,11 @@ import type { RequestCounts } from '../../../views/requests/request.js';
 export const broadcastCells = {
   ballot: ['ballot', (node, run) => (node.roles.includes('proposer') ? ballotText(node.ballot, run) : '')],
   promised: ['promised', (node, run) => (node.roles.includes('acceptor') ? ballotText(node.promisedBallot, run) : '')],
-  known: ['known', ({ roles, replica }) => (roles.includes('acceptor') ? countText(replica?.decidedBelow) : '')],
-  top: ['top', ({ roles, replica }) => (roles.includes('acceptor') ? countText(replica?.endSlot) : '')],
   submitted: ['submitted', (node, run) => countText(clientCounts(node, run)?.asked)],
   done: ['done', (node, run) => countText(clientCounts(node, run)?.answered)],
   learned: ['learned', learnedLinesText],
   lag: ['lag', (node, run) => countText(learnerLag(node, run) || null)],
 } as const satisfies { readonly [name: string]: NodeCell };
-
-export const broadcastNodeTable = sameForClients(Object.values(broadcastCells), broadcastCellText);
 
 function clientCounts({ node, client }: NodeView, { cluster }: ShownRun): RequestCounts | null {
   return client === null ? null : cluster.requests.countsOf(node);
@@ -42,7 +37,7 @@ function countText(count: number | null | undefined): string {
 }
 
 /** Returns a node's text for the compact node table of an atomic broadcast. */
-function broadcastCellText(node: NodeView, facts: ShownRun): string {
+export function broadcastCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica, roles } = node;
   if (client !== null) return answeredShareText(node, facts);
   if (roles.includes('learner')) return `${learnedLinesText(node, facts)} learned`;

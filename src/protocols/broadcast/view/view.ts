@@ -4,7 +4,7 @@ import { slotAwaited } from '../../slots/view/awaited.js';
 import { slotNews } from '../../slots/view/news.js';
 import { LearnedValuesFold } from '../../../views/trace/learned.js';
 import type { ProtocolView } from '../../../views/protocol-view.js';
-import { broadcastNodeTable } from './cells.js';
+import { broadcastCellText } from './cells.js';
 import { broadcastOutcome, broadcastValueOutcome } from './outcome.js';
 import { broadcastSentences } from './broadcast-sentences.js';
 import { broadcastTimerWaits } from '../core/timing.js';
@@ -21,7 +21,7 @@ export const broadcastView: ProtocolView = {
   news: slotNews({ noun: 'value', hasResults: false }),
   createNarrator: (preset) => createSlotNarrator(preset, broadcastSentences),
   createTracker: (preset) => createSlotTracker(preset, new LearnedValuesFold(preset)),
-  nodeTable: broadcastNodeTable,
+  shortNodeText: broadcastCellText,
   outcome: broadcastOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && broadcastValueOutcome(run.cluster.typedCommand, run),
   awaited: slotAwaited,

@@ -3,9 +3,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import type { Preset } from '../../../schema/preset.js';
 import {
   type NodeCell,
-  type NodeTableContent,
   type ShownRun,
-  ballotCell,
   ballotText,
   formatProposalIn,
   promisedCell,
@@ -13,7 +11,6 @@ import {
 import type { NodeView } from '../../../views/trace/node-view.js';
 
 export const decreeCells = {
-  ballot: ballotCell,
   phase: ['phase', ({ ballotPhase }) => ballotPhase],
   promised: promisedCell,
   accepted: ['accepted', acceptedProposalText],
@@ -25,12 +22,6 @@ export const decreeCells = {
  * the columns for the ballot, the promise and the accepted proposal.
  */
 export const clientRequestCell: NodeCell = ['request', requestText];
-
-export const decreeNodeTable: NodeTableContent = {
-  cells: Object.values(decreeCells),
-  clientCells: [clientRequestCell, decreeCells.decided],
-  shortText: decreeCellText,
-};
 
 function acceptedProposalText({ acceptedProposal }: NodeView, facts: ShownRun): string {
   return acceptedProposal === null ? '' : formatProposalIn(facts, acceptedProposal);
@@ -52,7 +43,7 @@ function requestText(node: NodeView): string {
  * Returns a node's text for the compact node table in single-decree Paxos. It shows the first of these that exists: the
  * decision, the accepted proposal, a client's requested value, the ballot.
  */
-function decreeCellText(node: NodeView, facts: ShownRun): string {
+export function decreeCellText(node: NodeView, facts: ShownRun): string {
   if (node.decidedProposal !== null) return `= ${node.decidedProposal.value}`;
   const { acceptedProposal } = node;
   if (acceptedProposal !== null) return `${ballotText(acceptedProposal.ballot, facts)}=${acceptedProposal.value}`;

@@ -6,7 +6,7 @@ import { DecreeNarrator } from './narrator.js';
 import { type DiagramNames, voterNames } from '../../../views/diagram/diagram-words.js';
 import { type ProtocolView, plainView } from '../../../views/protocol-view.js';
 import { createDecreeTracker } from './node-steps.js';
-import { decreeNodeTable } from './cells.js';
+import { decreeCellText } from './cells.js';
 import { valueOutcome } from './outcome.js';
 import { decreeOutcome } from '../../../views/cluster/outcome.js';
 import { decreeSilence } from './timers.js';
@@ -20,7 +20,7 @@ export const decreesView: ProtocolView = {
   news: decreeNews,
   createNarrator: ({ configuration }) => new DecreeNarrator(configuration),
   createTracker: createDecreeTracker,
-  nodeTable: decreeNodeTable,
+  shortNodeText: decreeCellText,
   outcome: decreeOutcome,
   typedOutcome: (run) => run.cluster.typedValue && valueOutcome(run.cluster.typedValue, run),
   clientRequests: { ...plainView.clientRequests, read: readProposal },

@@ -1,40 +1,15 @@
 /** The cells of the node table for a replicated log. */
-import {
-  type NodeCell,
-  type NodeTableContent,
-  type ShownRun,
-  answeredShareText,
-  ballotCell,
-  logViewOf,
-  promisedCell,
-} from '../../../views/cluster/node-cells.js';
+import { type NodeCell, type ShownRun, answeredShareText, logViewOf } from '../../../views/cluster/node-cells.js';
 import { type NodeView, isAlive, membershipStatusOf, slotsBehind } from '../../../views/trace/node-view.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { plainResult } from '../../../views/words/recorded-words.js';
 
-type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
-
-const slotCell = (title: string, field: SlotField): NodeCell => [
-  title,
-  ({ replica }) => String(replica?.[field] ?? ''),
-];
-
 export const replicaCells = {
-  ballot: ballotCell,
-  promised: promisedCell,
-  accepted: slotCell('accepted', 'lastAcceptedSlot'),
-  decided: slotCell('decided', 'lastDecidedSlot'),
-  executed: slotCell('executed', 'lastAppliedSlot'),
+  accepted: ['accepted', ({ replica }) => String(replica?.lastAcceptedSlot ?? '')],
   lag: ['lag', lagText],
 } as const satisfies { readonly [name: string]: NodeCell };
 
 export const clientProgressCell: NodeCell = ['', clientProgressText];
-
-export const logNodeTable: NodeTableContent = {
-  cells: Object.values(replicaCells),
-  clientCells: [clientProgressCell],
-  shortText: logCellText,
-};
 
 /** Returns the role in a replicated log: "leader", "member", "joining", "removed" or "client". */
 export function logRoleText(node: NodeView, facts: ShownRun): string {
@@ -92,7 +67,7 @@ function clientProgressText(
  * Returns a node's text for the compact node table of a replicated log, such as "1/2 done" for a client or "17 lag 3"
  * for a replica.
  */
-function logCellText(node: NodeView, facts: ShownRun): string {
+export function logCellText(node: NodeView, facts: ShownRun): string {
   const { client, replica } = node;
   if (client !== null) return answeredShareText(node, facts);
   const lagging = lagText(node, facts);

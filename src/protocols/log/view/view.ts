@@ -8,7 +8,7 @@ import { logViewOf, type ShownRun } from '../../../views/cluster/node-cells.js';
 import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { createSlotNarrator } from '../../slots/view/narrator.js';
 import { createSlotTracker } from '../../slots/view/node-tracker.js';
-import { logNodeTable } from './cells.js';
+import { logCellText } from './cells.js';
 import { logTimerWaits } from '../core/timing.js';
 import { logOutcome } from './outcome.js';
 import { unansweredOutcome } from '../../slots/view/outcome.js';
@@ -26,7 +26,7 @@ export const replicatedLogView: ProtocolView = {
   news: slotNews({ noun: 'command', hasResults: true }),
   createNarrator: (preset) => createSlotNarrator(preset, replicaSentences),
   createTracker: createSlotTracker,
-  nodeTable: logNodeTable,
+  shortNodeText: logCellText,
   outcome: logOutcome,
   typedOutcome: (run) => run.cluster.typedCommand && operationOutcome(run.cluster.typedCommand, run),
   awaited: logAwaited,

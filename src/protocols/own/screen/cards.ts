@@ -131,7 +131,7 @@ function nodeContent(node: NodeView, facts: RunFacts, { hasCells, isInRoleGroup,
   const standing = word === undefined ? null : standingSpan(word, node.isLeader, claimsToLead);
   // A leader's word is shown in any case, and a group's role stands above it.
   const fieldText = plainFirst(body)[0]?.text ?? '';
-  const usualBrief = node.isLeader ? fieldText : ownView.nodeTable.shortText(node, facts);
+  const usualBrief = node.isLeader ? fieldText : ownView.shortNodeText(node, facts);
   const brief = isInRoleGroup ? (value ?? fieldText) : usualBrief;
   return {
     standing,

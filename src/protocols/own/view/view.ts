@@ -25,11 +25,10 @@ import type { StepEvent } from '../../../views/trace/step-events.js';
 import { shortOperation } from '../../../views/words/log-words.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { OwnNarrator } from './narrator.js';
-import { briefValueText, fieldsText, plainFirst, type StateField, standingField } from './state-fields.js';
+import { briefValueText, type StateField, standingField } from './state-fields.js';
 import { OwnTracker } from './tracker.js';
 import { answerWords } from '../../../views/words/json-words.js';
 
-const stateCell: NodeCell = ['what it holds', (node, run) => requestText(node, run) ?? stateText(node)];
 export const decidedCell: NodeCell = ['decided', decidedText];
 
 export const ownView: ProtocolView = {
@@ -45,7 +44,7 @@ export const ownView: ProtocolView = {
   },
   createNarrator: ({ configuration }) => new OwnNarrator(configuration.clients),
   createTracker: () => new OwnTracker(),
-  nodeTable: { cells: [stateCell, decidedCell], clientCells: [stateCell], shortText },
+  shortNodeText: shortText,
   outcome,
   typedOutcome,
   awaited,
@@ -64,8 +63,6 @@ export function bodyFields({ userNode }: NodeView): readonly StateField[] {
   const standing = standingField(fields);
   return fields.filter((field) => field !== standing);
 }
-
-const stateText = ({ userNode }: NodeView): string => fieldsText(plainFirst(userNode?.fields ?? []));
 
 export function requestText(node: NodeView, run: ShownRun): string | null {
   const { client } = node;
