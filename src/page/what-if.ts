@@ -83,7 +83,8 @@ export function whatIfOf(recorded: readonly TraceRecord[]): WhatIf | null {
 function makeChanges(start: () => Replay, changes: readonly Change[]): Changed {
   let replay = start();
   for (const change of changes) {
-    if (change.event < (replay.made.at(-1)?.change.event ?? 0))
+    const last = replay.made.at(-1);
+    if (last !== undefined && change.event < Math.min(last.change.event, last.recordCount))
       return { ok: false, reason: 'the changes are not in the order of their events' };
     if (!replay.runToChange(change)) return { ok: false, reason: `the run has no event ${change.event}` };
     const answer = replay.make(change);
@@ -92,7 +93,7 @@ function makeChanges(start: () => Replay, changes: readonly Change[]): Changed {
     const arrival = 'message' in change ? replay.arrivalOf(change.message, change.node) : undefined;
     if (arrival === undefined) return answer;
     const { made, configuration } = replay;
-    if (arrival < (made.at(-1)?.worldEvents ?? 0)) {
+    if (arrival < (last?.worldEvents ?? 0)) {
       const receiver = labelOf(configuration, change.node);
       return { ok: false, reason: `this message had reached ${receiver} before your last change` };
     }
@@ -233,6 +234,14 @@ export class Replay {
 
   #answer(change: Change): SessionAnswer {
     const { world } = this;
+    // One event of the world may write a step, and then the planned crash that the step leads to.
+    const isCrash = (record: TraceRecord): boolean =>
+      record.kind === 'process' &&
+      record.subject === change.node &&
+      record.event.type === 'exited' &&
+      record.event.crashPoint !== null;
+    if (change.verb === 'kill' && this.records.slice(change.event).some(isCrash))
+      return requestRejected(`${labelOf(this.configuration, change.node)} crashes at this moment anyway`);
     if (!('message' in change)) return answerRequest(world, this.#preset, requestsByVerb[change.verb](change.node));
     const { node, message, verb } = change;
     if (releaseHeldMessage(world.nodes, node, message, verb) || world.pause.release(node, message, verb))

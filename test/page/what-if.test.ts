@@ -164,6 +164,12 @@ test('a change of a message cannot go back before an earlier change', async () =
   });
 });
 
+test('a change may follow one that was made earlier than the reader asked', async () => {
+  const { story, row, whatIf } = await openedRun2();
+  const drop = messageChange(story, row, 'c11 to p0', 'drop');
+  expect(whatIf.replayWith([drop, kill(6, drop.event - 1)]).ok).toBe(true);
+});
+
 test('nothing is offered for a message to a dead node', async () => {
   const { story, row, whatIf } = await openedRun2();
   const branch = branchWith(whatIf, [kill(4, momentAt(story, row).event)]);
@@ -180,6 +186,8 @@ test('nothing is offered for a message that a planned crash keeps from leaving',
   const whatIf = whatIfIn(records);
   const offers = offersAt(story, openingRowOf(story), whatIf.original).filter((change) => 'message' in change);
   expect(offers.filter(({ verb, message }) => verb === 'drop' && message.from === 0)).toMatchObject([{ node: 1 }]);
+  const refused = whatIf.replayWith([kill(0, story.rows[openingRowOf(story)]?.event ?? 0)]);
+  expect(refused).toEqual({ ok: false, reason: 'p0 crashes at this moment anyway' });
 });
 
 test('a change replaces those that the reader does not see yet', async () => {
