@@ -70,8 +70,9 @@ function eventShowing({ change, recordCount }: MadeChange, records: readonly Tra
     if (record.kind !== 'fate' || !isSameMessageKey(record.message, change.message)) return false;
     return change.verb === 'drop' ? record.fate === 'lost' : record.fate === 'duplicated' || record.fate === 'held';
   };
-  const index = records.findIndex((record, place) => place >= recordCount && isReport(record));
-  return index === -1 ? recordCount : index + 1;
+  const later = records.slice(recordCount);
+  // Each copy of a dropped message has a record.
+  return recordCount + 1 + (change.verb === 'drop' ? later.findLastIndex(isReport) : later.findIndex(isReport));
 }
 
 function messageSentence(change: Change, { feed, diagramNames }: RunStory): string | null {

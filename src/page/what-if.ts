@@ -244,8 +244,13 @@ export class Replay {
       return requestRejected(`${labelOf(this.configuration, change.node)} crashes at this moment anyway`);
     if (!('message' in change)) return answerRequest(world, this.#preset, requestsByVerb[change.verb](change.node));
     const { node, message, verb } = change;
-    if (releaseHeldMessage(world.nodes, node, message, verb) || world.pause.release(node, message, verb))
+    const changeCopy = (): boolean =>
+      releaseHeldMessage(world.nodes, node, message, verb) || world.pause.release(node, message, verb);
+    if (changeCopy()) {
+      // A duplicated message is lost only with its last copy.
+      while (verb === 'drop' && changeCopy());
       return requestAccepted;
+    }
     return requestRejected(`no such message is on its way to ${labelOf(this.configuration, node)}`);
   }
 

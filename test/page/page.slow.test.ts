@@ -254,7 +254,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       for (const words of makers[kind]) await run(...words.map((word) => word.replace(/^OUT/, out)));
     await setWindow(chromium, { ...wide, height: 720 });
     await open(kind === 'duel' ? path.join(out, 'run-1.html') : out, hash);
-    await waitFor(tab, `location.hash !== '' && ${textOf('actions')} !== ''`);
+    // The page follows its address in a timer, which is ahead of this one.
+    await tab.evaluate('new Promise((resolve) => setTimeout(resolve))');
   }
   async function press(...keys: readonly string[]): Promise<void> {
     for (const key of keys) await tab.keyboard.press(key);

@@ -155,6 +155,15 @@ test('a message that its receiver already has is dropped just before its arrival
   expect(branch.replay.whyMessageIsFixed(flight, momentAt(branch.story, branch.row))).toMatch(/already lost/);
 });
 
+test('a drop takes all copies of a message', async () => {
+  const { story, row, whatIf } = await openedRun2();
+  const duplicate = messageChange(story, row, 'p0 to a4', 'duplicate');
+  const branch = branchWith(whatIf, [duplicate, messageChange(story, row, 'p0 to a4', 'drop')]);
+  const { flight } =
+    messagesAt(branch.story, branch.row).find(({ text }) => text.startsWith('p0 to a4')) ?? expect.fail();
+  expect([flight.state, branch.story.arrivalOf(flight)]).toEqual(['lost', null]);
+});
+
 test('a change of a message cannot go back before an earlier change', async () => {
   const { story, row, whatIf } = await openedRun2();
   const drop = messageChange(story, row, 'c11 to p0', 'drop');

@@ -117,10 +117,13 @@ export class WorldPause {
    * It also works outside a pause, and leaves all other events where they are.
    */
   release(node: NodeId, key: MessageKey, how: ReleaseAction): boolean {
-    const copy = this.#waiting().find(({ due }) => due.datagram.to === node && isSameMessageKey(due.datagram.key, key));
+    const copies = this.#waiting().filter(
+      ({ due }) => due.datagram.to === node && isSameMessageKey(due.datagram.key, key),
+    );
+    const [copy] = copies;
     if (copy === undefined) return false;
     const { datagram } = copy.due;
-    this.#reportDelivery(copy.due);
+    for (const { due } of copies) this.#reportDelivery(due);
     if (how === 'duplicate') {
       this.heap.push(copy.atMs, { ...copy.due });
       this.#reportFate(datagram, { fate: 'duplicated', delayMs: 0 });
