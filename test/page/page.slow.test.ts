@@ -391,7 +391,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   const idleButtons = (hash: string): Promise<unknown> =>
     tab.evaluate(`(async () => {
       const all = (selector) => [...document.querySelectorAll(selector)];
-      const look = () => all('header, main, footer').map((each) => each.outerHTML).join() + help.open + document.documentElement.style.cssText;
+      const look = () =>
+        all('header, main, footer').map((each) => each.outerHTML) + help.open + document.documentElement.style.cssText;
       const settle = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
       const reset = async () => {
         for (const each of all('#hide[aria-pressed=true], #tabled[aria-pressed=true]')) each.click();

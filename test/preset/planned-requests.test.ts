@@ -1,6 +1,7 @@
 /** Requests, "heal all" and the word "leader" in the timed entries of a preset, in a simulation. */
 import { describe, expect, test } from 'vitest';
 import { createExpectation } from '../../src/checker/expectation.js';
+import { branchOf } from '../../src/page/branch.js';
 import { whatIfOf } from '../../src/page/what-if.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { readPreset } from '../../src/library/preset.js';
@@ -120,12 +121,12 @@ describe('planned requests', () => {
     expect(expectation.state(1_000).state).toBe('held');
   });
 
-  test("are played again by a page's what-if, whose time limit counts from the last entry", async () => {
+  test("are played again by a page's what-if, whose time limit counts from the last entry", () => {
     const { records } = run('replicas', ['1s kill leader', '2s propose get A'], 'expect.within=1s');
     const whatIf = whatIfOf(records);
     expect(whatIf?.lastEvent).toBe(records.length);
-    const branch = await whatIf?.branch([{ event: 200, request: { type: 'kill', node: nodeId(1) } }]);
-    expect(branch?.ok && branch.records.at(-1)?.atMs).toBeGreaterThan(3_000);
+    const branch = whatIf && branchOf(whatIf, [{ event: 200, verb: 'kill', node: nodeId(1) }]);
+    expect(branch?.ok && branch.branch.story.records.at(-1)?.atMs).toBeGreaterThan(3_000);
   });
 
   test('are work enough for a run, and a random search says that it leaves them out', () => {

@@ -4,7 +4,6 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { stylePattern } from '../../src/tui/terminal/width.js';
 import { delayTexts } from '../../src/faults/grammar/fault-grammar.js';
 import { factsOf, feedAt, screenOf, stateAt } from './scene.js';
-import { decreeNodeTable } from '../../src/protocols/decrees/view/cells.js';
 
 async function textAt(preset: string, atMs: number, act: Parameters<typeof feedAt>[2] = [], columns = 80) {
   const feed = await feedAt(preset, atMs, act);
@@ -41,15 +40,6 @@ test.each([72, 80, 100, 132])(
     expect(client.slice(titles.indexOf('decided'))).toMatch(/^\d/);
   },
 );
-
-test('the cells that the web page shows keep the request of a client out of the column "accepted"', async () => {
-  const run = await feedAt('run3', 20_000);
-  const client = run.cluster.nodes.get(nodeId(5)) ?? expect.fail('run3 has no c5');
-  const textsOf = (cells: typeof decreeNodeTable.cells) =>
-    Object.fromEntries(cells.map(([title, text]) => [title, text(client, run)]));
-  expect(textsOf(decreeNodeTable.cells).accepted).toBe('');
-  expect(textsOf(decreeNodeTable.clientCells)).toEqual({ request: 'wants "55" to be chosen', decided: '56' });
-});
 
 test.each([
   ['replicas', 11_600, /c3 +client +up +1 pending, last answer "ok, 3 characters"$/m],

@@ -14,7 +14,7 @@ import { isDown, isUp } from '../../../../src/sim/world/nodes.js';
 import type { RunFacts } from '../../../../src/tui/state/facts.js';
 import { createClusterView } from '../../../../src/views/cluster/cluster-view.js';
 import { appends, type Cluster, runToAnswers, startCluster } from '../lab/log-cluster.js';
-import { logNodeTable } from '../../../../src/protocols/log/view/cells.js';
+import { logCellText } from '../../../../src/protocols/log/view/cells.js';
 import { isFuzzing, testSeeds } from '../../../seeds.js';
 
 const replicas = [1, 2, 3, 4, 5].map(nodeId);
@@ -123,7 +123,7 @@ test.each(testSeeds([1, 3, 4]))('the node table matches the replicas during memb
       const isSlot = role === 'member' && applied >= 0;
       const cell = isSlot ? `${applied}${lag === 0 ? '' : ` lag ${lag}`}` : role;
       const shown = {
-        cell: logNodeTable.shortText(row, facts),
+        cell: logCellText(row, facts),
         promised: row.promisedBallot,
         part: row.replica?.state,
       };
