@@ -83,7 +83,9 @@ test('the caret stands after the text before it, counted in columns', () => {
 
 test.each([
   ['L', '30', null, 0.3],
-  ['L', '1', null, 1],
+  ['L', '1%', null, 0.01],
+  ['L', '100%', null, 1],
+  [':', 'loss 1', null, 1],
   ['L', '0.5', null, 0.5],
   [':', 'loss 30', null, 0.3],
   [':', 'loss a1 30', 1, 0.3],
@@ -92,6 +94,11 @@ test.each([
   const keys = [...text].map((each) => (each === ' ' ? 'space' : each));
   const { commands } = press(stateAt(80, 24, { selected: nodeId(0) }), facts, key, ...keys, 'enter');
   expect(commands).toMatchObject([{ request: { type: 'loss', node, lossRatio } }]);
+});
+
+test.each(['l', 'L'])('the prompt of %s refuses a bare 1, and offers both meanings', (key) => {
+  const { state, commands } = press(stateAt(80, 24, { selected: nodeId(0) }), facts, key, '1', 'enter');
+  expect([state.overlay, commands]).toMatchObject([{ text: '1', problem: expect.stringMatching(/ 1% or 100%/) }, []]);
 });
 
 test.each(['[', ']', 'S', 'P'])('%s asks before it throws a simulation away', (key) => {

@@ -416,3 +416,14 @@ describe.each(sizes)('%i x %i', (columns, rows) => {
 test('a screen that is too small says so', () => {
   expect(new Hand(playedFreely(fiveFriends), 39, 10).rows()).toEqual(['Too small: 39x10, needs 40x10.']);
 });
+
+test.each(['p\u0015"a   b"', ':propose Amy value="a   b"'])(
+  'the playground refuses %j, whose spaces it cannot keep',
+  (keys) => {
+    const hand = freely();
+    const { commands } = hand;
+    hand.press(`${keys}\r`);
+    expect(hand.store.state.overlay).toMatchObject({ problem: expect.stringContaining('several spaces in a row') });
+    expect(hand.commands).toEqual(commands);
+  },
+);

@@ -237,8 +237,11 @@ export function parseCommand(text: string, state: State, facts: RunFacts): Parse
   const refusal = isOffered(row) ? row.whyUnavailable(state, facts) : `${needsComputerText(`"${verb}"`)}.`;
   if (refusal !== null) return requestRejected(refusal);
   const words = line.slice(row === ofTwoWords ? 2 : 1);
-  return row.parse({ text, words, rest: words.join(' '), state, facts });
+  const afterVerb = afterFirstWord(text.trim());
+  return row.parse({ text, words, rest: row === ofTwoWords ? afterFirstWord(afterVerb) : afterVerb, state, facts });
 }
+
+const afterFirstWord = (text: string): string => text.replace(/^\S+\s*/, '');
 
 /** The commands of a log's app, such as `put`, need no "propose". */
 function parseOperation(text: string, state: State, facts: RunFacts): ParsedCommand {
@@ -285,11 +288,11 @@ function parsePace({ rest, state }: TypedCommand): ParsedCommand {
     : { ok: true, commands: [setPace(pace), ...(state.isStepByStep ? [resumeCluster] : [])] };
 }
 
-function parseNextDecree({ words: [noun, ...value], facts }: TypedCommand): ParsedCommand {
+function parseNextDecree({ words: [noun, ...value], rest, facts }: TypedCommand): ParsedCommand {
   if (noun !== 'decree') return requestRejected('Did you mean "next decree"?');
   if (value.length === 0) return parsedCommands(openNextDecree);
   return (
-    protocolScreenOf(facts).parseNextDecreeProposal?.(value.join(' '), facts) ??
+    protocolScreenOf(facts).parseNextDecreeProposal?.(afterFirstWord(rest), facts) ??
     requestRejected('It takes no value here.')
   );
 }

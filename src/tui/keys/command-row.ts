@@ -10,7 +10,7 @@ export type TypedCommand = {
   readonly text: string;
   /** The words after the command's name. */
   readonly words: readonly string[];
-  /** rest = words.join(' ') */
+  /** The text after the command's name, with its spaces as they were typed. */
   readonly rest: string;
   readonly state: State;
   readonly facts: RunFacts;

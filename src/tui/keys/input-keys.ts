@@ -157,6 +157,9 @@ const lossForm = (
   },
   parse(text, state, facts) {
     const node = nodeOfLoss(state);
+    // Beside 0.5 it would be all messages, and beside 2 one in a hundred.
+    if (/^[\d.]+$/.test(text.trim()) && Number(text) === 1)
+      return requestRejected(`"${text.trim()}" can mean two things. Type 1% or 100%.`);
     const toggled = hasLossRatio(state, facts, node) ? 0 : usualLossRatio;
     const ratio = text.trim() === '' ? toggled : parseTypedRatio(text);
     return ratio === null

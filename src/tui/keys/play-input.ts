@@ -48,6 +48,11 @@ export function parsePlayInput(
   if (text === '') return parsedCommands();
   if (inputLine.purpose === 'scenario-file')
     return parseFileName(typedWords(inputLine.text), (name) => parsedCommands({ type: 'save-scenario', name }));
+  if (inputLine.purpose === 'command' && isDashboardCommand(text, playState))
+    return parseCommand(inputLine.text, state, facts);
+  // A move is a line of a scenario, which is read word by word.
+  if (typedWords(inputLine.text).some((word) => /\s\s/.test(word)))
+    return requestRejected('A value in the playground cannot have several spaces in a row. Type one space.');
   if (inputLine.purpose === 'propose') {
     if (/ \w+=/.test(text))
       return requestRejected('This value cannot be used, because it contains "=". Type it without the "=".');
@@ -59,9 +64,7 @@ export function parsePlayInput(
   }
   const answer = /^answer (.+)$/.exec(text)?.[1];
   if (answer !== undefined) return parsedCommands({ type: 'answer', text: answer });
-  return isDashboardCommand(text, playState)
-    ? parseCommand(inputLine.text, state, facts)
-    : parsedCommands({ type: 'play', command: text, inputLine });
+  return parsedCommands({ type: 'play', command: text, inputLine });
 }
 
 /** Commands of the dashboard that work without a run. */
