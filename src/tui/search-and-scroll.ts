@@ -256,7 +256,7 @@ function planMessageSearch(store: Store, timeline: Timeline, direction: Directio
   const [first] = panes.messagesFold.messages;
   if (!isPast && (direction === 1 || panes.messagesFold.dropped === 0)) return null;
   updateLogAndMessages(panes, state, facts);
-  const from = isPast ? (panes.messages.chosen ?? panes.messages.page(1).items[0]) : first;
+  const from = isPast ? (panes.messages.pointed ?? undefined) : first;
   const place = from?.event ?? state.atEvent ?? timeline.total;
   // Whether message `id` lies past the starting message (`from`), in the direction of the search.
   const isBeyond = (id: number): boolean => {

@@ -100,11 +100,13 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('X');
     await terminal.until(/p0 (?:\d+\.p0 )?\S+ killed/);
     terminal.press('s');
-    await terminal.until(/branched at event 6\d[\s\S]*DECIDED \d+/);
+    await terminal.until(/· branch ·[\s\S]*DECIDED \d+/);
     terminal.press('V');
-    await terminal.until(/split at event 6\d [\s\S]*This branch +│ Other branch[\s\S]*p0 is killed \(SIGKILL\)/);
+    await terminal.until(
+      /split at event 6\d [\s\S]*Original run \(press V to switch\) +│ Branch \(shown\)[\s\S]*p0 is killed \(SIGKILL\)/,
+    );
     terminal.press('V');
-    await terminal.until(/event (\d{3,}) of \1 at \S+ \(s: resume\)[\s\S]*Switched to the other branch/);
+    await terminal.until(/event (\d{3,}) of \1 at \S+ \(s: resume\)[\s\S]*Switched to the original run/);
   });
 
   test('S starts it again from the same seed, after a question', async () => {

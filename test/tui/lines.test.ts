@@ -182,7 +182,7 @@ describe('the mouse', () => {
     [160, 48],
   ])('selects the clicked item, and a second click opens it, at %i x %i', (columns, rows) => {
     const store = press(open(columns, rows), 'M', '1', '2', 'F');
-    const pointed = /\d\.\d{3} [aplc]\d+ +\S+ \S+ \S+/;
+    const pointed = /\d\.\d{3} [aplc]\d+ +\S+ \S+ [^\s…]+/;
     const place = placeOf(store, pointed);
     const [words = ''] = rowsOf(store).flatMap((row) => pointed.exec(row)?.[0] ?? []);
     mouse(store, 'click', place.row, place.column);

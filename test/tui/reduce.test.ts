@@ -74,7 +74,7 @@ test('the state of a run is reset when another run opens, or the user leaves or 
   // Reopening the same run keeps only the selected node.
   const again = reduce(used, { type: 'opening', to: presetPlace('run2') }, facts).state;
   expect(again).toEqual({ ...fresh, screen: 'opening', selected: a3 });
-  const other = reduce(used, { type: 'branched', text: 'It resumes.' }, facts).state;
+  const other = reduce(used, { type: 'branched', text: 'It resumes.', undoableChanges: [] }, facts).state;
   expect(other).toMatchObject({
     atEvent: null,
     playbackSpeed: null,

@@ -105,7 +105,7 @@ export function factsOf(feed: RecordFeed, change: Partial<RunFacts> = {}): RunFa
     decisionReasons: null,
     chosenProposal: chosenProposalIn(feed.turns.turningPoints, feed.cluster),
     selectedRow: null,
-    selectedSlot: null,
+    selectedSlot: feed.slots.lastSlot,
     expandedLine: null,
     branchComparison: null,
     playState: null,

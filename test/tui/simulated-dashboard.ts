@@ -42,15 +42,13 @@ export async function openDashboard(
   return { records, ...(await openDashboardOn(name, async () => ({ ok: true, start }), wallClock)) };
 }
 
-export async function openDashboardOn(
-  name: string,
-  openTarget: (to: HomeTarget) => Promise<OpenTargetResult>,
-  wallClock = createHandClock(),
-  runSaver: RunSaver = async () => ({ isSaved: false, text: '' }),
-) {
-  const runner = new CommandRunner({
-    // Only copy, suspend and redraw use the screen. A random user copies by typing a "c" after a refused prompt.
-    screen: { copyToClipboard(_text) {} } as Screen,
+export const createRunner = (
+  openTarget: (to: HomeTarget) => Promise<OpenTargetResult> = () => new Promise(() => {}),
+  runSaver: RunSaver = async () => ({ isSaved: true, text: '' }),
+) =>
+  new CommandRunner({
+    // Few commands use the screen. A random user copies by typing a "c" after a refused prompt.
+    screen: { copyToClipboard(_text) {}, setMouse(_isOn) {} } as Screen,
     savePlace: saveInFolder('.'),
     copyText,
     openTarget,
@@ -60,6 +58,14 @@ export async function openDashboardOn(
     onError,
     onExit: () => {},
   });
+
+export async function openDashboardOn(
+  name: string,
+  openTarget: (to: HomeTarget) => Promise<OpenTargetResult>,
+  wallClock = createHandClock(),
+  runSaver?: RunSaver,
+) {
+  const runner = createRunner(openTarget, runSaver);
   const initial = initialState({ entries: [], columns: 80, rows: 24, nowMs: 0 });
   const { runCommand } = runner;
   const store = new Store({ initialState: initial, now: wallClock.nowMs, runCommand, paint: () => {}, onError });

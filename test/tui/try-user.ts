@@ -3,6 +3,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 import { presetsWithTries } from '../../src/cli/basics/main-presets.js';
 import { createMachine } from '../../src/protocols/machines.js';
+import { recordedSession } from '../../src/recording/session.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
 import { createSimulatedSession } from '../../src/sim/simulated-session.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
 import { nodeOf } from '../../src/tui/state/facts.js';
@@ -11,6 +13,7 @@ import { initialState } from '../../src/tui/state/state.js';
 import { tryLineOf } from '../../src/tui/state/tries.js';
 import { Store } from '../../src/tui/store.js';
 import { createHandClock } from '../sim/hand-clock.js';
+import { createRunner } from './simulated-dashboard.js';
 import { footerRows, headerRows, presetPlace, presetWith } from './scene.js';
 
 const entries = presetsWithTries.map((preset) => ({
@@ -20,17 +23,23 @@ const entries = presetsWithTries.map((preset) => ({
 
 export type User = Awaited<ReturnType<typeof openRun>>;
 
-/** Unless `isEarly`, the user first watches the preset's own values. A preset with planned faults has a line for that. */
+/**
+ * Unless `isEarly`, the user first watches the preset's own values. A preset with planned faults has a line for that.
+ * The run passes for a live one, and only requests are performed. With `isWhole`, the program's runner performs all
+ * commands, and the run is known as a simulation.
+ */
 export async function openRun(
   name: string,
-  { seed = 1, mayControl = true, set = [] as string[], isEarly = false } = {},
+  { seed = 1, mayControl = true, set = [] as string[], isEarly = false, isWhole = false, columns = 80, rows = 24 } = {},
 ) {
   const preset = { ...(await presetWith(name, set)), seed };
   const notices: string[] = [];
+  const runner = createRunner();
   const store = new Store({
-    initialState: initialState({ entries, columns: 80, rows: 24, nowMs: 0 }),
+    initialState: initialState({ entries, columns, rows, nowMs: 0 }),
     now: () => 0,
     runCommand: (command) => {
+      if (isWhole) return runner.runCommand(command);
       if (command.type === 'request') session.request(command.request);
       if (command.type === 'requests') for (const request of command.requests) session.request(request);
       if (command.type === 'request') notices.push(command.doneText);
@@ -40,11 +49,14 @@ export async function openRun(
   onTestFinished(() => store.close());
   const onError = (error: unknown) => expect.fail(String(error));
   const feed = new RecordFeed(store.onRecordsFolded, onError, feedOptionsByKind.simulated);
-  store.showRun(feed, { kind: 'live', mayControl, ownsProcesses: true, endReason: null });
   const wallClock = createHandClock();
   const session = createSimulatedSession({ preset, seed, createMachine, wallClock, isRunning: true });
-  session.subscribe((records) => void feed.addRecords(records));
-  store.dispatch({ type: 'opened' });
+  if (isWhole) runner.start(store, { session });
+  else {
+    store.showRun(feed, { kind: 'live', mayControl, ownsProcesses: true, endReason: null });
+    session.subscribe((records) => void feed.addRecords(records));
+    store.dispatch({ type: 'opened' });
+  }
 
   const hit = (name: string): void =>
     store.handleKeyPresses([{ type: 'key', name, text: [...name].length === 1 ? name : null }]);
@@ -58,20 +70,34 @@ export async function openRun(
     /** What the requests would say when they are done. */
     notices,
     get cluster() {
-      return feed.cluster;
+      return store.facts.cluster;
     },
     footer: () => footerRows(store.state, store.facts).map((row) => stripVTControlCharacters(row)),
     secondRow: () => stripVTControlCharacters(headerRows(store.state, store.facts, 2)[1] ?? ''),
     /** The row, once its tick has passed. */
     row(): string {
-      const { label, text } = tryLineOf(store.state.tries ?? expect.fail('no line'), Infinity);
+      const { label, text } = tryLineOf(
+        store.state.tries ?? expect.fail('no line'),
+        Infinity,
+        store.state.atEvent !== null,
+      );
       return `${label} ${text}`;
     },
     async wait(ms = 40_000): Promise<void> {
       wallClock.pass(ms);
-      do await new Promise(setImmediate);
-      while (feed.timeline.total < feed.receivedCount);
-      store.refreshScreen();
+      do {
+        await new Promise(setImmediate);
+        store.refreshScreen();
+      } while (store.facts.pendingRecordCount > 0);
+    },
+    /** Goes on with a replay of the run so far. Needs `isWhole`. */
+    async replay(): Promise<void> {
+      const records: TraceRecord[] = [];
+      await session.close();
+      session.subscribe((batch) => void records.push(...batch));
+      store.dispatch({ type: 'left' });
+      runner.start(store, { session: recordedSession(records) });
+      await user.wait(0);
     },
     async press(...names: readonly string[]): Promise<void> {
       for (const name of names) {
@@ -93,12 +119,13 @@ export async function openRun(
       moveTo(`the accept for ${receiver}`, () => {
         const { to = null, message } = selectedMessage(store.state, store.facts) ?? {};
         const isAccept =
-          message?.type === 'slot-accept' || (message?.type === 'accept' && message.decree === feed.cluster.decree);
+          message?.type === 'slot-accept' ||
+          (message?.type === 'accept' && message.decree === store.facts.cluster.decree);
         return isAccept && nodeOf(store.facts, to)?.label === receiver;
       });
       await user.press(key);
     },
-    leader: (): string => nodeOf(store.facts, feed.cluster.leader)?.label ?? expect.fail('no leader'),
+    leader: (): string => nodeOf(store.facts, store.facts.cluster.leader)?.label ?? expect.fail('no leader'),
   };
   await user.wait(isEarly || preset.events.length > 0 ? 0 : undefined);
   return user;
@@ -120,7 +147,7 @@ const phrases: readonly (readonly [RegExp, Deed])[] = [
   [/select (\w\d+), (?:and )?restart it \(r\)|restart (\w\d+) \(r\)/gi, (user, label = '') => user.pressAt(label, 'r')],
   [/restart \(r\)/gi, (user) => user.press('r')],
   [/resume (\w\d+) \(z\)/gi, (user, label = '') => user.pressAt(label, 'z')],
-  [/(?:pause|go on|faults|decree|load|this) \(([ZHdbJ])\)/gi, (user, key = '') => user.press(key)],
+  [/(?:pause|go on|faults|decree|load|this|present) \(([ZHdbJE])\)/gi, (user, key = '') => user.press(key)],
   [/\(L (\d+)\)/g, (user, percent = '') => user.type('L', percent)],
   [/type ":([^"]+)"/gi, (user, command = '') => user.type(':', command)],
   [/propose (?:a value )?\(p\)/gi, (user) => user.type('p', `v${user.cluster.requests.asked}`)],

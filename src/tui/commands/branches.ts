@@ -1,7 +1,7 @@
-/** Lets a run go on from a past event: as a second branch of a simulation, or by leaving the steps of `--steps`. */
+/** Lets a run go on from a past event: as a branch of a simulation, or by leaving the steps of `--steps`. */
 import { feedOptionsByKind, RecordFeed } from '../../timeline/feed.js';
 import type { ScreenCommand } from '../state/state.js';
-import type { CommandContext } from './context.js';
+import type { Branch, CommandContext } from './context.js';
 import { beginRun, subscribeFeed } from './open-run.js';
 
 const leftStepsText = 'You have left the steps; S replays them.';
@@ -9,36 +9,49 @@ const leftStepsText = 'You have left the steps; S replays them.';
 export function branchRun(context: CommandContext, fromEvent: number): void {
   const { store, run } = context;
   if (run?.session.clock === undefined) return;
-  const { feed: left, userRequests } = run;
+  const left = branchOf(run);
+  const replaced = run.otherBranch;
+  const keptOriginal = run.session.clock.isOriginal() ? null : replaced;
   run.session.clock.branchAt(fromEvent);
-  const feed = new RecordFeed(store.onRecordsFolded, context.onError, feedOptionsByKind.simulated);
-  subscribeFeed(context, run, feed);
+  subscribeFeed(context, run, new RecordFeed(store.onRecordsFolded, context.onError, feedOptionsByKind.simulated));
   // One simulator step can produce several events, and a branch cannot begin in the middle of a step. So the branch
   // may begin a few events after `fromEvent`.
-  const event = feed.receivedCount;
-  const atMs = left.timeline.timeOf(event);
-  run.otherBranch = { feed: left, userRequests, event, atMs };
-  run.userRequests = userRequests.filter((request) => request.atMs <= atMs && (request.afterEvent ?? 0) < fromEvent);
-  store.showBranch(feed, { event, atMs, otherBranch: left });
-  const text =
-    `This branch is a copy of the run up to event ${event}. Make a change, such as killing a node, and press s to ` +
-    'continue. V compares the branch with the original.';
-  store.dispatch({ type: 'branched', text });
+  const event = run.feed.receivedCount;
+  const atMs = left.feed.timeline.timeOf(event);
+  run.userRequests = left.userRequests.filter((each) => each.atMs <= atMs && (each.afterEvent ?? 0) < fromEvent);
+  run.undoHistory = left.undoHistory.filter((each) => each.event <= event);
+  const original = keptOriginal ?? { ...left, event };
+  run.otherBranch = { ...original, event: Math.min(original.event, event) };
+  const what = replaced === null ? 'This branch is' : 'This branch replaces the earlier one, and is';
+  showBranch(
+    context,
+    `${what} a copy of the run up to event ${event}. Make a change, such as killing a node, and press s to ` +
+      'continue. V compares the branch with the original.',
+  );
 }
 
 export function switchBranch(context: CommandContext): void {
-  const { store, run } = context;
+  const { run } = context;
   if (run === null || run.otherBranch === null || run.session.clock?.switchBranch() !== true) return;
-  const left = run.feed;
-  const { feed, userRequests, event, atMs } = run.otherBranch;
+  const { event, feed, ...requests } = run.otherBranch;
+  run.otherBranch = { ...branchOf(run), event };
+  Object.assign(run, requests);
   subscribeFeed(context, run, feed);
-  run.otherBranch = { feed: left, userRequests: run.userRequests, event, atMs };
-  run.userRequests = userRequests;
-  store.showBranch(feed, { event, atMs, otherBranch: left });
-  store.dispatch({
-    type: 'branched',
-    text: 'Switched to the other branch. Press s to resume it, or V to compare the two.',
-  });
+  const name = run.session.clock.isOriginal() ? 'original run' : 'branch';
+  showBranch(context, `Switched to the ${name}. Press s to resume it, or V to compare the two.`);
+}
+
+const branchOf = ({ feed, userRequests, undoHistory }: Branch): Branch => ({ feed, userRequests, undoHistory });
+
+function showBranch({ store, run }: CommandContext, text: string): void {
+  if (run?.otherBranch == null) return;
+  const { feed, otherBranch, undoHistory } = run;
+  const isOriginalShown = run.session.clock?.isOriginal() === true;
+  const runs = isOriginalShown
+    ? { original: feed, branch: otherBranch.feed }
+    : { original: otherBranch.feed, branch: feed };
+  store.showBranch(feed, { ...runs, event: otherBranch.event, isOriginalShown });
+  store.dispatch({ type: 'branched', text, undoableChanges: undoHistory.at(-1)?.changes ?? [] });
 }
 
 /** A command that changes the run leaves the steps first, and says so. Returns what remains to be done. */

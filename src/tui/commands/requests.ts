@@ -1,7 +1,8 @@
 /** Sends the user's requests, such as a kill or a proposal, to the session, and shows its answers. */
 import { isPauseRequest, type SessionAnswer, type SessionRequest } from '../../schema/session.js';
 import { isProcessRequest } from '../state/pending-requests.js';
-import type { ScreenCommand } from '../state/state.js';
+import type { ScreenCommand, UndoableChange } from '../state/state.js';
+import type { Store } from '../store.js';
 import type { CommandContext, OpenRun } from './context.js';
 import { loadingRecordsMin } from '../state/facts.js';
 import { isWorkRequest } from '../../schema/work-request.js';
@@ -27,7 +28,12 @@ export async function sendRequest(
   if (!isPauseRequest(request)) run.userRequests.push(sent);
   // Only its user can start a node again that was started by hand.
   const isFinal = undoableChange?.type === 'end' && run.feed.cluster.isManuallyStarted;
-  store.dispatch({ type: 'taken', text: doneText, undoableChange: isFinal ? null : (undoableChange ?? null) });
+  showTaken(store, run, { text: doneText, undoableChange: isFinal ? null : (undoableChange ?? null) });
+}
+
+function showTaken(store: Store, run: OpenRun, taken: { text: string; undoableChange: UndoableChange | null }): void {
+  store.dispatch({ type: 'taken', ...taken });
+  run.undoHistory.push({ event: run.feed.receivedCount, changes: store.state.undoableChanges });
 }
 
 /**
@@ -54,7 +60,7 @@ export async function sendRequests(
   }
   const [first] = refusals.values();
   const { doneText, undoableChange = null } = command;
-  if (first === undefined) store.dispatch({ type: 'taken', text: doneText, undoableChange });
+  if (first === undefined) showTaken(store, run, { text: doneText, undoableChange });
   else
     store.dispatch({
       type: 'refused',

@@ -1,12 +1,19 @@
 /** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
-import { decreeRangeOf } from '../../views/diagram/row-text.js';
+import { decreeOfMessage } from '../../views/diagram/row-text.js';
 import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
-import { isSlotChosen, isSlotPaneFocused, slotToExplain } from '../panes/slot-pane.js';
+import { isSlotChosen, isSlotPaneFocused, noSlotText, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { isDiagramFocused, type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
+import {
+  isDiagramFocused,
+  type KeyEffect,
+  type State,
+  type Transition,
+  transitionTo,
+  viewerOf,
+} from '../state/state.js';
 import { leaveEvidence, showEvidence, stepGuide } from '../state/guide.js';
 import { exitRank, lessonRank, viewerRank } from './footer-keys.js';
 import type { KeySection, Permission } from './key-row.js';
@@ -127,7 +134,8 @@ const mayExplainDecision: Permission = (state, facts) => {
       ? `This violation is not about a single ${unit}, so there is no decision to explain.`
       : null;
   }
-  const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
+  const ofRow = decreeAtCursor(state, facts);
+  if (isOfSlots && ofRow === null && state.overlay?.type === 'line') return 'This line is not about a slot.';
   if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts).slot, state, facts);
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
@@ -146,7 +154,7 @@ export const certificateKey: KeySection = {
       rank: viewerRank(null, 8),
       hint: 'why',
       currentHint: ({ overlay }) => (overlay?.type === 'certificate' ? '' : null),
-      label: 'explain why a value was chosen: that of the second row, or of the selected slot or row of the diagram',
+      label: 'explain why a value was chosen: that of the second row, or of the selected slot, line, message or row',
       effect: showCertificate,
       whyUnavailable: mayExplainDecision,
     },
@@ -170,21 +178,26 @@ function violationToExplain({ overlay, evidence }: State, { verdict }: RunFacts)
 
 /** Returns the decree of the selected row, or else the open decree, or else a slot. */
 function decreeToExplain(state: State, facts: RunFacts): { decree: Decree | null; laggard?: NodeId } {
-  const ofRow = isDiagramFocused(state) ? decreeOfSelectedRow(facts) : null;
-  const decree = ofRow ?? protocolScreenOf(facts).openDecree(facts);
+  const decree = decreeAtCursor(state, facts) ?? protocolScreenOf(facts).openDecree(facts);
   if (decree !== null) return { decree };
   const { slot, ...whose } = slotToExplain(state, facts);
   return { decree: slot === null ? null : decreeNumber(slot), ...whose };
 }
 
-/** The decree, or slot, that the row at the cursor is about; null if there is none. */
+/** The decree, or slot, of the selected row of the diagram, line of the log, or message; null if there is none. */
+function decreeAtCursor(state: State, facts: RunFacts): Decree | null {
+  if (isDiagramFocused(state)) return decreeOfSelectedRow(facts);
+  const isInList = state.view.focus === 'pane' && viewerOf(state) !== null && !isSlotPaneFocused(state, facts);
+  return isInList ? (facts.decreeOfLine ?? null) : null;
+}
+
 function decreeOfSelectedRow(facts: RunFacts): Decree | null {
   const { selectedRow } = facts;
   const turn = selectedRow?.row.turningPoint;
   if (turn?.type === 'chosen') return turn.decree;
   for (const { message } of selectedRow?.row.messages ?? []) {
-    const decrees = decreeRangeOf(message);
-    if (decrees !== null) return decreeNumber(decrees.first);
+    const decree = decreeOfMessage(message);
+    if (decree !== null) return decree;
   }
   for (const { decree } of selectedRow?.row.lines ?? []) if (decree !== undefined) return decree;
   return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);
@@ -193,7 +206,7 @@ function decreeOfSelectedRow(facts: RunFacts): Decree | null {
 /** Returns the error to show if the slot has no decision to explain, or else null. */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {
   if (slot !== null) return isSlotChosen(slot, facts) ? null : `Slot ${slot} is not decided ${yetText(facts)}.`;
-  if (isSlotPaneFocused(screen, facts)) return 'Nothing was proposed yet.';
+  if (isSlotPaneFocused(screen, facts)) return noSlotText(facts);
   const node = nodeOf(facts, screen.selected);
   if (node === null || node.replica === null)
     return 'Select a slot first: press 4 to list the slots, select one, and press y.';

@@ -13,7 +13,7 @@ import {
 import { healNetwork, mayUndoChange, removeFault, undoLastChange } from './fault-requests.js';
 import { type KeyEffect, type ListPage, openInput, type State, type Transition, transitionTo } from '../state/state.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
-import { type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
+import { type KeyRow, type KeySection, mayControl, type Permission, whyNoRelease } from './key-row.js';
 import { isAtControls, usualRankMax } from './footer-keys.js';
 import { healAll, mayHealAll } from './heal-all.js';
 import { restartOrAsk, resumeNode } from './node-keys.js';
@@ -34,6 +34,11 @@ const mayReleaseMessages: Permission = (state, facts) => {
   const refusal = mayControl(state, facts);
   if (refusal !== null) return refusal;
   return facts.heldMessages.length === 0 ? 'Nothing is held.' : null;
+};
+
+const mayReleaseChosen: Permission = (state, facts) => {
+  const item = state.overlay?.type === 'held' ? chosenItem(heldItems(facts), state.overlay) : undefined;
+  return mayReleaseMessages(state, facts) ?? (item === undefined ? null : whyNoRelease(item.copy.node, state, facts));
 };
 
 const faultPrompt = promptInPresent(addOrChangeFault, mayControl);
@@ -90,7 +95,7 @@ export const faultKeys: readonly KeySection[] = [
         hint: 'release',
         label: 'release the selected message to its receiver',
         effect: releaseChosenMessage('deliver'),
-        whyUnavailable: mayReleaseMessages,
+        whyUnavailable: mayReleaseChosen,
       },
       {
         keys: 'x backspace',
@@ -98,14 +103,14 @@ export const faultKeys: readonly KeySection[] = [
         hint: 'drop',
         label: 'drop the selected message',
         effect: releaseChosenMessage('drop'),
-        whyUnavailable: mayReleaseMessages,
+        whyUnavailable: mayReleaseChosen,
       },
       {
         keys: '*',
         hint: 'duplicate',
         label: 'duplicate the selected message',
         effect: releaseChosenMessage('duplicate'),
-        whyUnavailable: mayReleaseMessages,
+        whyUnavailable: mayReleaseChosen,
       },
       {
         keys: 'a',

@@ -4,6 +4,7 @@
  */
 import { protocolScreenOf } from '../../protocols/screens.js';
 import type { RunFacts } from '../state/facts.js';
+import { shownGuide } from '../state/guide.js';
 import { selectedMessage } from '../state/selected-message.js';
 import { isOnSteps, type State, viewerOf, areColumnsShown } from '../state/state.js';
 
@@ -62,6 +63,12 @@ export const isAtControls = (state: State, facts: RunFacts): boolean =>
 export const timeRank: Rank = viewerRank(null, (_state, facts) => {
   if (facts.viewedEvent === null && facts.kind !== 'simulated') return null;
   return isInPast(facts) || !facts.mayControl ? 6 : 9;
+});
+
+/** For the keys that lead into the past and back. A recording has little else to offer, but a lesson has its own. */
+export const lookBackRank: Rank = viewerRank(null, (state, facts) => {
+  const isLookingBack = (facts.kind === 'recorded' || state.atEvent !== null) && shownGuide(state) === null;
+  return isLookingBack ? 5 : rankOf(timeRank, state, facts);
 });
 
 /** For the keys that lead on from a decision: they have a rank while the open decree has its value. */

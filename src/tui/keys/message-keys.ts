@@ -20,9 +20,17 @@ import {
 import { type KeyEffect, openPage, type State, transitionTo, withFooterNotice } from '../state/state.js';
 import { isInExperiment } from '../state/tries.js';
 import { hasTryLine } from '../panes/layout.js';
-import { type KeySection, mayControl } from './key-row.js';
+import { type KeySection, mayControl, type Permission, whyNoRelease } from './key-row.js';
 
 const read: KeyEffect = (state) => transitionTo(openPage(state, waitingMessagePage));
+
+const mayRelease: Permission = (state, facts) => {
+  const flight = selectedMessage(state, facts);
+  return mayControl(state, facts) ?? (flight && whyNoRelease(flight.to, state, facts));
+};
+
+const deliverableMessages = (state: State, facts: RunFacts): readonly Flight[] =>
+  waitingMessages(facts).filter(({ to }) => whyNoRelease(to, state, facts) === null);
 
 export const messageKeys: KeySection = {
   heading: 'A message that is selected on the picture',
@@ -35,7 +43,7 @@ export const messageKeys: KeySection = {
       label: 'deliver it',
       effect: release('deliver'),
       takesStep: true,
-      whyUnavailable: mayControl,
+      whyUnavailable: mayRelease,
     },
     {
       keys: 'backspace x',
@@ -43,7 +51,7 @@ export const messageKeys: KeySection = {
       hint: 'drop',
       label: 'drop it',
       effect: release('drop'),
-      whyUnavailable: mayControl,
+      whyUnavailable: mayRelease,
     },
     {
       keys: '*',
@@ -51,7 +59,7 @@ export const messageKeys: KeySection = {
       hint: 'duplicate',
       label: 'duplicate it',
       effect: release('duplicate'),
-      whyUnavailable: mayControl,
+      whyUnavailable: mayRelease,
     },
     {
       keys: 'i',
@@ -67,16 +75,19 @@ export const messageKeys: KeySection = {
       label: 'deliver all messages that wait',
       takesStep: true,
       effect(state, facts) {
-        const requests = waitingMessages(facts).flatMap((flight) =>
+        const requests = deliverableMessages(state, facts).flatMap((flight) =>
           Array.from({ length: flight.copies }, () => requestFor(flight, 'deliver')),
         );
-        const doneText = `Delivered ${formatQuantity(requests.length, 'message')}.`;
+        const isAll = deliverableMessages(state, facts).length === waitingMessages(facts).length;
+        const others = isAll ? '' : ' The receivers of the others do not run.';
+        const doneText = `Delivered ${formatQuantity(requests.length, 'message')}.${others}`;
         return transitionTo(
           { ...state, selectedMessageKey: null },
           { type: 'requests', requests, doneText, isByHand: true },
         );
       },
-      whyUnavailable: mayControl,
+      whyUnavailable: (state, facts) =>
+        (deliverableMessages(state, facts).length > 0 ? mayControl : mayRelease)(state, facts),
     },
     {
       keys: 'esc',

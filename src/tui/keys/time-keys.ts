@@ -18,12 +18,15 @@ import {
   type State,
   type Transition,
   transitionTo,
+  withFooterNotice,
 } from '../state/state.js';
-import { isInPast, rankOf, timeRank, viewerRank } from './footer-keys.js';
+import { isInPast, lookBackRank, rankOf, timeRank, viewerRank } from './footer-keys.js';
 import { asKey, type CommandRow } from './command-row.js';
 import { alwaysAllowed, type KeyRow, type KeySection, mayControl, type Permission } from './key-row.js';
 import { pauseKey, stepCluster } from './pause-keys.js';
 import { isPauseExpected } from '../state/pending-requests.js';
+
+export const backAtPresentText = 'Back at the present.';
 
 /** Checks whether the run has past events. */
 const maySeek: Permission = (state, facts) => {
@@ -57,10 +60,17 @@ const mayStepBack: Permission = (state, facts) =>
     ? 'This is the first step.'
     : null);
 
-const hintWhileStanding: KeyRow['currentHint'] = (_state, { cluster, viewedEvent, kind }) =>
+type CurrentHint = Required<KeyRow>['currentHint'];
+
+const hintWhileStanding: CurrentHint = (_state, { cluster, viewedEvent, kind }) =>
   cluster.isPaused || viewedEvent !== null || kind === 'recorded' ? null : '';
 
-const hintOutsideLessons: KeyRow['currentHint'] = ({ guide }) => (guide === null ? null : '');
+const hintOutsideLessons: CurrentHint = ({ guide }) => (guide === null ? null : '');
+
+const hintUnlessAtRest =
+  (otherwise: CurrentHint): CurrentHint =>
+  (state, facts) =>
+    facts.isAtRest === true && currentEvent(state, facts) >= facts.events.total ? '' : otherwise(state, facts);
 
 const mayGoToMilestone =
   (direction: Direction): Permission =>
@@ -106,7 +116,7 @@ export const timeKeys: KeySection = {
       keys: 'right',
       rank: 5,
       hint: 'step',
-      currentHint: hintWhileStanding,
+      currentHint: hintUnlessAtRest(hintWhileStanding),
       label:
         'go one step forward: a wave of messages arrives, a timer fires, or a node starts or dies. At the newest ' +
         'event, this steps a paused cluster or a simulation',
@@ -118,7 +128,7 @@ export const timeKeys: KeySection = {
     },
     {
       keys: 'left',
-      rank: timeRank,
+      rank: lookBackRank,
       hint: 'back',
       currentHint: hintWhileStanding,
       label: 'go one step back: all panes show the run as it was then',
@@ -130,7 +140,7 @@ export const timeKeys: KeySection = {
       keys: '.',
       rank: timeRank,
       hint: 'next event',
-      currentHint: hintOutsideLessons,
+      currentHint: hintUnlessAtRest(hintOutsideLessons),
       label: 'go one event forward. In a stopped simulation, this runs the next event',
       effect: stepEvents(1),
       whyUnavailable: mayStep(1),
@@ -150,7 +160,8 @@ export const timeKeys: KeySection = {
       hint: 'stop or run',
       currentHint(state, { clockState, viewedEvent }) {
         if (isOnSteps(state) || state.narration?.stop != null) return '';
-        if (clockState !== null) return clockState === 'running' ? 'stop the clock' : 'run';
+        if (clockState === 'running') return 'stop the clock';
+        if (clockState === 'stopped') return state.atEvent === null ? 'run' : 'back to now, and run';
         // With real processes, `s` cannot stop the nodes, and only freezes the screen. If the screen is already frozen,
         // the footer omits `s`.
         return viewedEvent === null ? 'freeze' : '';
@@ -169,19 +180,19 @@ export const timeKeys: KeySection = {
     },
     {
       keys: 'A',
-      rank: timeRank,
-      hint: 'branch from here',
+      rank: (state, facts) => (isOnSteps(state) ? rankOf(timeRank, state, facts) : 4),
+      hint: 'branch',
       label:
-        'rerun a simulation from a past event, to try other faults. The rerun is called a branch; the original run ' +
-        'is kept',
+        'rerun a simulation from a past event, to try other faults. The rerun is called a branch, and replaces any ' +
+        'earlier one; the original run is kept',
       effect: branch,
       whyUnavailable: mayBranch,
     },
     {
       keys: 'V',
-      rank: timeRank,
+      rank: (state, facts) => (state.overlay?.type === 'ways' ? 2 : rankOf(viewerRank(null, 5), state, facts)),
       hint: 'compare',
-      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other branch' : null),
+      currentHint: ({ overlay }) => (overlay?.type === 'ways' ? 'other run' : null),
       label:
         'after you rerun a simulation with A, compare the rerun with the original. Press V again to switch to the ' +
         'other run',
@@ -198,7 +209,7 @@ export const timeKeys: KeySection = {
     { keys: '<', label: 'a hundred events back', effect: stepEvents(-100), whyUnavailable: mayStep(-1) },
     {
       keys: 'm',
-      rank: timeRank,
+      rank: (state, facts) => rankOf(facts.kind === 'recorded' ? lookBackRank : timeRank, state, facts),
       hint: 'autoplay',
       currentHint: ({ playbackSpeed }) => (playbackSpeed === null ? null : 'hold'),
       label: 'replay the run from this event, or pause the replay; + and - change the speed',
@@ -207,7 +218,7 @@ export const timeKeys: KeySection = {
     },
     {
       keys: 'E',
-      rank: (state, facts) => rankOf(viewerRank(isInPast(facts) ? 5 : null, timeRank), state, facts),
+      rank: (state, facts) => rankOf(viewerRank(isInPast(facts) ? 5 : null, lookBackRank), state, facts),
       hint: 'back to now',
       currentHint: (_state, { kind }) => (kind === 'recorded' ? 'to the end' : null),
       label: 'return to the newest event',
@@ -272,13 +283,18 @@ export function returnToPresent(state: State): Transition {
 export function promptInPresent(
   open: KeyEffect,
   permission: Permission,
-): { readonly effect: KeyEffect; readonly whyUnavailable: Permission } {
+): Required<Pick<KeyRow, 'effect' | 'whyUnavailable' | 'currentHint'>> {
   // The steps of `--steps` can be changed at the one on the screen.
   const mustReturn = (state: State): boolean => state.atEvent !== null && !isOnSteps(state);
   return {
+    currentHint: (state) => (mustReturn(state) ? '' : null),
     effect(state, facts) {
       if (!mustReturn(state)) return open(state, facts);
-      return open(returnToPresent(state.evidence === null ? state : leaveEvidence(state)).state, facts);
+      const opened = open(returnToPresent(state.evidence === null ? state : leaveEvidence(state)).state, facts);
+      const { overlay } = opened.state;
+      return overlay?.type === 'input'
+        ? { ...opened, state: { ...opened.state, overlay: { ...overlay, hasLeftPast: true } } }
+        : opened;
     },
     // The past does not tell which nodes run now. That is checked when the line is entered.
     whyUnavailable: (state, facts) =>
@@ -339,9 +355,10 @@ function toggleClock(before: State, facts: RunFacts): Transition {
   const state = { ...before, isStepByStep: false };
   if (facts.clockState === 'running') return transitionTo({ ...state, playbackSpeed: null }, ...stopIfRunning(facts));
   if (isOnSteps(state)) return transitionTo(state, { type: 'clock', change: 'run' });
-  if (facts.clockState === 'stopped')
-    return transitionTo(withShownEvent(state, null), { type: 'clock', change: 'run' });
-  return transitionTo(withShownEvent(state, state.atEvent === null ? facts.events.total : null));
+  const text = facts.kind === 'recorded' ? 'Back at the end.' : backAtPresentText;
+  const told = state.atEvent === null ? state : withFooterNotice(state, text, 'info');
+  if (facts.clockState === 'stopped') return transitionTo(withShownEvent(told, null), { type: 'clock', change: 'run' });
+  return transitionTo(withShownEvent(told, state.atEvent === null ? facts.events.total : null));
 }
 
 /**

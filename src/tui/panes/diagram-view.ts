@@ -123,7 +123,7 @@ export class DiagramView {
     const needsAll =
       isDiagramShown(state) && (!state.diagram.follow || wanted !== null || filter !== '' || facts.kind === 'recorded');
     const isCalm = this.#isQuiet(state) || this.#calmPaints >= calmPaintsBeforeCatchUp;
-    const stoodAt = this.window.chosen ?? this.window.page(1).items[0] ?? null;
+    const stoodAt = this.window.pointed;
     const diagramNames = this.diagramNamesFor(configuration);
     const holds = rowFilterOf(filter, diagramNames);
     // In the playground, hide rows that have no text. Such rows come from setup commands.

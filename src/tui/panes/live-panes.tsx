@@ -77,6 +77,15 @@ export const createLivePanes = (
 /** Adds new lines, messages and diagram rows to the panes. */
 export function updatePanes(panes: LivePanes, state: State, facts: RunFacts): void {
   panes.diagram.update(state, facts, wantsSmallDiagram(state, facts));
+  updateLists(panes, state, facts);
+}
+
+/** Updates what has a cursor. A diagram that follows the run has none, and counts its updates as paints. */
+export function updateSelections(panes: LivePanes, state: State, facts: RunFacts): void {
+  (state.diagram.follow ? updateLists : updatePanes)(panes, state, facts);
+}
+
+function updateLists(panes: LivePanes, state: State, facts: RunFacts): void {
   if (areSlotsShown(state, facts)) updateSlots(panes.slots, state, facts);
   if (!isDiagramShown(state)) updateLogAndMessages(panes, state, facts);
 }

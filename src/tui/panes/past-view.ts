@@ -5,7 +5,7 @@ import type { NodeId, Proposal } from '../../paxos/ballot.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import type { RowSources } from '../../views/diagram/rows.js';
 import { unloggedEventText } from '../../views/sentences/event-log.js';
-import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
+import { decreeOfMessage, diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
@@ -14,7 +14,7 @@ import { messageKeyText } from '../../views/trace/step.js';
 import type { RunFacts, SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
-import type { State } from '../state/state.js';
+import { focusedList, type State } from '../state/state.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
 import type { PastMoment } from '../../timeline/timeline.js';
 import type { EventLogLine } from '../../views/sentences/sentence.js';
@@ -114,8 +114,21 @@ export class PastView {
     return this.#changingKeys.has(messageKeyText(key));
   };
 
+  /** What the cursors of the panes are at. */
+  selection(state: State): Pick<RunFacts, 'selectedRow' | 'selectedSlot' | 'decreeOfLine' | 'isListEmpty'> {
+    const { eventLog, messages, slots } = this.panes;
+    const list = focusedList(state);
+    const ofMessage = messages.chosen && decreeOfMessage(messages.chosen.message);
+    return {
+      selectedRow: this.#selectedRow(),
+      selectedSlot: slots.pointed?.id ?? null,
+      decreeOfLine: list === 'messages' ? ofMessage : (eventLog.chosen?.decree ?? null),
+      isListEmpty: this.panes[list].pointed === null,
+    };
+  }
+
   /** The row at the cursor of the diagram, with its explanation. The explanation is computed once for each row. */
-  selectedRow(): SelectedRow | null {
+  #selectedRow(): SelectedRow | null {
     const { chosen } = this.panes.diagram.window;
     if (chosen === null) return null;
     if (this.#row?.row !== chosen) {

@@ -47,7 +47,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
   const room = Math.max(1, rows - 1 - head);
   const columns = slotColumnsFor(width, facts);
   const page = window.page(room);
-  const pointedId = (window.chosen ?? page.items.at(-1))?.id;
+  const pointedId = window.pointed?.id;
   const pattern = matchPatternOf(state, 'eventLog');
   const lines = window.paint(page, room, ({ id }) => [
     withMatches(paintSlot(id, id === pointedId, state, facts, columns, width, glyphs), pattern),
@@ -215,8 +215,9 @@ export function slotHasWords(slot: number, words: string, facts: RunFacts): bool
   return text.includes(words);
 }
 
-/** The selected slot, or else the newest one; null if there is none. */
-export const slotAtCursor = (facts: RunFacts): number | null => facts.selectedSlot ?? facts.slots.lastSlot;
+/** Why the list of slots has no selected one. */
+export const noSlotText = ({ slots }: RunFacts): string =>
+  slots.lastSlot === null ? 'Nothing was proposed yet.' : 'No slot passes the filter. Esc clears it.';
 
 /** `laggard` is set if the slot is the last that this node has applied, and a later one is decided. */
 type SlotToExplain = { readonly slot: number | null; readonly laggard?: NodeId };
@@ -231,7 +232,7 @@ type SlotToExplain = { readonly slot: number | null; readonly laggard?: NodeId }
  */
 export function slotToExplain(state: State, facts: RunFacts): SlotToExplain {
   if (state.overlay?.type === 'slot') return { slot: state.overlay.slot };
-  if (isSlotPaneFocused(state, facts)) return { slot: slotAtCursor(facts) };
+  if (isSlotPaneFocused(state, facts)) return { slot: facts.selectedSlot };
   const node = nodeOf(facts, state.selected);
   const own = node === null ? { slot: null } : newestSlotOf(node, facts);
   if (own.laggard !== undefined && node?.processState === 'up') return own;

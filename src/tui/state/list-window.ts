@@ -124,6 +124,11 @@ export class ListWindow<Item extends { readonly id: number }> {
     return this.#paused?.cursorIndex == null ? null : (this.#paused.items[this.#paused.cursorIndex] ?? null);
   }
 
+  /** The item at the cursor, or else the last one on the page; null if no item matches. */
+  get pointed(): Item | null {
+    return this.chosen ?? this.page(1).items[0] ?? null;
+  }
+
   /**
    * Reads the items that were appended to the list since the last call.
    *

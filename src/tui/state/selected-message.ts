@@ -3,6 +3,7 @@
  * Its sender is then the selected node.
  */
 import type { NodeId } from '../../paxos/ballot.js';
+import type { SessionRequest } from '../../schema/session.js';
 import { wordingIn } from '../../views/cluster/node-cells.js';
 import type { Flight } from '../../views/trace/flights.js';
 import { messageKeyText } from '../../views/trace/step.js';
@@ -30,6 +31,21 @@ export const withSelectedMessage = (state: State, { key }: Flight): State => ({
   selected: key.from,
   selectedMessageKey: messageKeyText(key),
 });
+
+/** A key moves the selection on before the session has answered. After a refusal, it returns to that message. */
+export function withRefusedSelected(state: State, refused: readonly SessionRequest[]): State {
+  const request = refused.find((each) => each.type === 'held');
+  if (request === undefined) return state;
+  const { overlay, releases } = state;
+  if (overlay?.type === 'held') {
+    const copyId = releases.find((each) => each.request === request)?.copyId;
+    return copyId === undefined ? state : { ...state, overlay: { ...overlay, key: String(copyId) } };
+  }
+  const key = messageKeyText(request.message);
+  if (!state.releasedMessageKeys.includes(key)) return state;
+  const releasedMessageKeys = state.releasedMessageKeys.filter((each) => each !== key);
+  return { ...state, selected: request.message.from, selectedMessageKey: key, releasedMessageKeys };
+}
 
 /** Up and Down stop at each node, and after it at each of its waiting messages. */
 export function adjacentStop<Node, Waiting>(

@@ -179,10 +179,13 @@ export const skipTry = (tries: Tries, cluster: ClusterView): Tries =>
 export function tryLineOf(
   { things, index, isMissed, text, tickedText, tickedUntilMs }: Tries,
   nowMs: number,
+  isPastShown = false,
 ): { readonly label: string; readonly text: string; readonly isTicked: boolean } {
+  const label = `Try ${index + 1}/${things.length}`;
+  if (isPastShown && index < things.length) return { label, text: 'First return to the present (E).', isTicked: false };
   if (isMissed) return { label: 'Missed', text, isTicked: false };
   if (nowMs < tickedUntilMs) return { label: `  ✓ ${index}/${things.length}`, text: tickedText, isTicked: true };
   if (index === things.length)
     return { label: '✓ Done.', text: 'Go on by yourself: B has more faults.', isTicked: true };
-  return { label: `Try ${index + 1}/${things.length}`, text, isTicked: false };
+  return { label, text, isTicked: false };
 }

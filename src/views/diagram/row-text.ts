@@ -3,7 +3,7 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import { parseTextFilter } from '../words/text-filter.js';
-import type { Ballot, NodeId } from '../../paxos/ballot.js';
+import { type Ballot, type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { labelOf, wordingOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
@@ -279,6 +279,12 @@ export function decreeRangeOf(message: Message): { readonly first: number; reado
     default:
       return 'decree' in message ? { first: message.decree, count: 1 } : null;
   }
+}
+
+/** The first decree or slot that a message is about; null if there is none. */
+export function decreeOfMessage(message: Message): Decree | null {
+  const range = decreeRangeOf(message);
+  return range && decreeNumber(range.first);
 }
 
 export function ballotsInMessage(message: Message): readonly Ballot[] {

@@ -1,8 +1,10 @@
-/** The page that compares two branches of a simulation: their results, and the important events since they split. */
+/** The page that compares a simulation's original run with its branch: their results, and the important events since they split. */
 import type { BranchOutcome, RunFacts } from '../../state/facts.js';
 import type { Page, State } from '../../state/state.js';
+import { sortAgreementFirst } from '../../../checker/verdict/verdict.js';
 import { branchMilestones } from '../../../timeline/branch.js';
 import { outcomeText } from '../../picture/headline.js';
+import { verdictSegment } from '../../panes/header.js';
 import { formatExactClock } from '../../../views/words/words.js';
 import { printable } from '../../../views/words/printable.js';
 import { sideBySide } from '../../terminal/width.js';
@@ -19,13 +21,14 @@ export function branchesPage({ columns }: State, facts: RunFacts, offset: number
       lines: ['There is no second version (branch) of this run to compare with.'],
       offset,
     };
-  const { event, atMs, thisBranch, otherBranch } = branchComparison;
+  const { event, original, branch, isOriginalShown } = branchComparison;
+  const place = (isShown: boolean): string => (isShown ? '(shown)' : '(press V to switch)');
   const blocks = [
-    ['This branch', ...branchLines(thisBranch, event)],
-    ['Other branch (press V to switch)', ...branchLines(otherBranch, event)],
+    [`Original run ${place(isOriginalShown)}`, ...branchLines(original, event)],
+    [`Branch ${place(!isOriginalShown)}`, ...branchLines(branch, event)],
   ];
   return {
-    title: `Two branches of the run, which split at event ${event} (${formatExactClock(atMs)})`,
+    title: `Two runs, which split at event ${event} (${formatExactClock(original.timeline.timeOf(event))})`,
     rows: [],
     lines: sideBySide(blocks, columns - 2).map(printable),
     offset,
@@ -48,9 +51,8 @@ function branchLines(way: BranchOutcome, since: number): readonly string[] {
 /** Describes the outcome of one branch of a simulation, in the same words as the dashboard's header. */
 function branchOutcomeText(way: BranchOutcome): string {
   const { cluster, slots, traffic, timeline, judge } = way;
-  const verdict = judge.verdict();
-  const [violation] = verdict.violations;
-  const outcome = outcomeText({ cluster, slots, traffic, verdict, elapsedMs: cluster.lastRecordAtMs });
-  const safety = violation === undefined ? 'safe' : `VIOLATED ${violation.property}`;
-  return `At ${formatExactClock(timeline.timeOf(timeline.total))}: ${safety}, ${outcome}`;
+  const verdict = sortAgreementFirst(judge.verdict());
+  const facts = { cluster, slots, traffic, verdict, elapsedMs: cluster.lastRecordAtMs, mayControl: true };
+  const { text, words = text.trim() } = verdictSegment(facts);
+  return `At ${formatExactClock(timeline.timeOf(timeline.total))}: ${words}, ${outcomeText(facts)}`;
 }
