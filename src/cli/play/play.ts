@@ -23,7 +23,7 @@ import {
 import { isProtocolFile, type RunOptions } from '../basics/run-options.js';
 import { runPreset } from '../run/run.js';
 import { answerTypedVotes } from '../scenarios/given-votes.js';
-import { printValueWarnings } from '../scenarios/value-warnings.js';
+import { printMoveWarnings } from '../scenarios/move-warnings.js';
 import { exampleVotes } from '../../views/words/typed-votes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import type { Playground, PlayState } from '../../schema/playground.js';
@@ -65,7 +65,7 @@ export async function playByHand(
   const source =
     name === null ? createFreePlayScript(options) : await loadScenarioScript(name, installation.scenariosFolder);
   if (!source.ok) return exitWithUsageError(printable(source.reason));
-  if (name !== null && source.script === null) printValueWarnings(name, source.blocks);
+  if (name !== null && source.script === null) printMoveWarnings(name, source.blocks);
   if (options.as === 'html') {
     const problem = pageOutputProblem(options.out) ?? whyNotWritable('--out', options.out);
     return problem === null ? writePlayPage(source, options.out, installation) : exitWithUsageError(problem);

@@ -9,7 +9,7 @@ import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { locateScenario, readScenarioText, unknownScenarioText } from '../scenarios/shipped-scenarios.js';
-import { printValueWarnings } from '../scenarios/value-warnings.js';
+import { printMoveWarnings } from '../scenarios/move-warnings.js';
 import { undecodableReason } from '../../system/user-text.js';
 import { errorReason } from '../../system/system-reason.js';
 
@@ -58,7 +58,7 @@ async function playScenario(
     return exitWithUsageError(`${name}: the file has no commands. Begin it with "cluster proposers=1 acceptors=3"`);
   if (options.quiet !== true)
     process.stdout.write(isOneOfMany ? `# ${name}\n${printableText(text)}\n` : printableText(text));
-  printValueWarnings(name, blocks);
+  printMoveWarnings(name, blocks);
   const comparison = compareReplay(replay);
   for (const block of comparison.skipped) printNotice(printable(`${name}:${block.line}: ${skippedText(block)}`));
   if (options.write === true)

@@ -163,11 +163,11 @@ function applyCommonMove(
       return healCommand(cluster);
     case 'cut':
     case 'mend':
-      return cutCommand(cluster, move.words, move.type === 'cut');
+      return cutCommand(cluster, move);
     case 'delay':
-      return delayCommand(cluster, move.words);
+      return delayCommand(cluster, move);
     case 'hold':
-      return holdCommand(cluster, move.words);
+      return holdCommand(cluster, move);
     case 'hold-nothing':
       return holdCommand(cluster, null);
     case 'release':

@@ -14,7 +14,7 @@ import { parseFault } from '../../faults/grammar/parse-fault.js';
 import { replaceMessageNames } from '../../views/words/message-words.js';
 import { injectNodeFault, nodeOfProcess } from '../world/nodes.js';
 import { releaseMessage } from '../world/manual-world.js';
-import { formatMove, type LinkSelector } from './move.js';
+import { formatMove, type LinkSelector, type MoveOf } from './move.js';
 import { selectMessages } from './selection.js';
 import {
   describeNewRecords,
@@ -82,41 +82,49 @@ export function partitionCommand(cluster: ScenarioCluster, groups: readonly (rea
   return commandSucceeded([`nothing passes between ${groups.map((group) => group.join(',')).join(' and ')}`]);
 }
 
-export function cutCommand(cluster: ScenarioCluster, words: readonly string[], isCut: boolean): CommandResult {
+export function cutCommand(
+  cluster: ScenarioCluster,
+  { type, words, savedWords = words }: MoveOf<'cut' | 'mend'>,
+): CommandResult {
   const { world } = cluster;
-  const fault = parseScenarioFault(cluster, [isCut ? 'cut' : 'mend', ...words].join(' '));
+  const isCut = type === 'cut';
+  const fault = parseScenarioFault(cluster, [type, ...words].join(' '));
   if (!fault.ok) return fault;
   if (fault.value.type !== 'links') return requestRejected('expected a sender and a receiver, as in "cut p0 -> a2"');
   const { rules } = world.settings;
   changeFaultSettings(world, { rules: isCut ? withFault(rules, fault.value) : withoutFault(rules, fault.value) });
-  const links = words.join(' ').replace(/\s*->\s*/, '->');
+  const links = savedWords.join(' ').replace(/\s*->\s*/, '->');
   return commandSucceeded([isCut ? `nothing passes ${links}` : `${links} is mended`]);
 }
 
 /** Slows links down, as in `delay 2s` or `delay 2s r0 -> r1`. Only `wait` lets the time pass; `deliver` ignores it. */
-export function delayCommand(cluster: ScenarioCluster, words: readonly string[]): CommandResult {
+export function delayCommand(
+  cluster: ScenarioCluster,
+  { words, savedWords = words }: MoveOf<'delay' | 'hold'>,
+): CommandResult {
   const { world } = cluster;
   const fault = parseScenarioFault(cluster, ['delay', ...words].join(' '));
   if (!fault.ok) return fault;
   if (fault.value.type === 'links') changeFaultSettings(world, { rules: withFault(world.settings.rules, fault.value) });
-  return commandSucceeded([`messages delayed from now on: ${words.join(' ')}`]);
+  return commandSucceeded([`messages delayed from now on: ${savedWords.join(' ')}`]);
 }
 
 /**
  * Makes matching messages wait at their receivers instead of being handled, as in `hold prepare p0 -> a2`. Each `hold`
- * command replaces the previous one, and `hold nothing` (`words` is null) turns holding off.
+ * command replaces the previous one, and `hold nothing` (`move` is null) turns holding off.
  */
-export function holdCommand(cluster: ScenarioCluster, words: readonly string[] | null): CommandResult {
+export function holdCommand(cluster: ScenarioCluster, move: MoveOf<'delay' | 'hold'> | null): CommandResult {
   const { world } = cluster;
   const others = world.settings.rules.filter(({ isHeld }) => !isHeld);
-  if (words === null) {
+  if (move === null) {
     changeFaultSettings(world, { rules: others });
     return commandSucceeded(['new messages are no longer held']);
   }
+  const { words, savedWords = words } = move;
   const fault = parseScenarioFault(cluster, ['hold', ...words].join(' '));
   if (!fault.ok) return fault;
   if (fault.value.type === 'links') changeFaultSettings(world, { rules: withFault(others, fault.value) });
-  return commandSucceeded([`messages held from now on: ${words.length === 0 ? 'everything' : words.join(' ')}`]);
+  return commandSucceeded([`messages held from now on: ${words.length === 0 ? 'everything' : savedWords.join(' ')}`]);
 }
 
 export function releaseCommand(

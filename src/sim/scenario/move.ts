@@ -2,10 +2,17 @@
  * A command of a scenario as data. `parseMove` (parse-move.ts) is the only code that reads the text of a command,
  * `formatMove` writes it, and `applyMove` (commands.ts) carries it out. Nodes are given by their labels.
  */
+import { hasLabelForm } from '../../faults/grammar/fault-grammar.js';
 import type { Preset } from '../../schema/preset.js';
 
-/** `isQuiet` stands for the word `quietly`: the command prints only the main events. */
-export type Move = { readonly isQuiet?: boolean } & Readonly<
+export type Move = {
+  /** Stands for the word `quietly`: the command prints only the main events. */
+  readonly isQuiet?: boolean;
+  /** Words without effect. They get a warning and no error, since saved scenarios may have them. */
+  readonly ignoredWords?: readonly string[];
+  /** What a file has in place of `words`, if they are translated. The command's output repeats these. */
+  readonly savedWords?: readonly string[];
+} & Readonly<
   | ({ type: 'cluster'; options: readonly string[] } & ParsedCluster)
   | { type: 'election' | 'heal' | 'hold-nothing' | QueryType }
   | { type: 'hold-disk' | 'release-disk' | 'sync'; node: string }
@@ -57,6 +64,12 @@ export const isQuery = ({ type }: Move): boolean => type === 'state' || queryTyp
 export function withRoundOption<Request extends MoveOf<'propose' | 'submit'>>(move: Request): Request {
   const [, value, round] = /^(.+) round=(\S*)$/.exec(move.value) ?? [];
   return value === undefined || move.round !== undefined ? move : { ...move, value, round };
+}
+
+/** Turns "a1 a2 wiped" into "a1,a2 wiped". */
+export function withJoinedNodes(words: readonly string[]): readonly string[] {
+  const end = [...words, ''].findIndex((word, index) => index > 0 && !hasLabelForm(word.replace(/,$/, '')));
+  return end < 2 ? words : [words.slice(0, end).join(',').replaceAll(',,', ','), ...words.slice(end)];
 }
 
 /** Selects messages whose notation begins with `begin`. */

@@ -101,14 +101,11 @@ test('the prompt and a scenario accept the id of a node', () => {
 test.each([
   ['crash a2 written to disk', 'kill'],
   ['restart a2 wiped clean', 'wipe'],
+  ['pause a2 for a while', 'pause'],
+  ['resume a2 # at last', 'resume'],
 ])('a scenario ignores the last words of "%s"', (line, action) => {
   expect(inScenario(line)).toBe(action);
 });
-
-test.each(['pause a2 for a while', 'resume a2 now', 'lie a2 often', 'honest a2 again', 'partition p0,a2 p1'])(
-  'a scenario refuses "%s"',
-  (line) => expect(replay(line).ok).toBe(false),
-);
 
 test.each(['crash a2 before', 'crash a2 accept'])('the prompt answers "%s" with the crash points', (line) => {
   expect(atPrompt(line)).toMatch(/Choose from before-persist .*, torn .*, after-persist .* or before-send /);

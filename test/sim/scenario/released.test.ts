@@ -1,9 +1,11 @@
 /** Scenarios that earlier releases saved: their commands still play, and `--write` brings their output up to date. */
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { createMachine } from '../../../src/protocols/machines.js';
+import { createPlayground } from '../../../src/sim/play/create-playground.js';
+import { parseScript } from '../../../src/sim/play/script.js';
 import { compareReplay } from '../../../src/sim/scenario/comparison.js';
 import { withCurrentMessageName } from '../../../src/sim/scenario/released/names.js';
 import { replayScenario, upToDateText } from '../../../src/sim/scenario/replay.js';
@@ -24,6 +26,8 @@ const holds = 'all properties hold so far';
 const leftByRelease: { readonly [name: string]: { skipped: number[]; verdicts: string[] } } = {
   '1820012-a-wiped-replica-comes-back-as-a-new-member.txt': { skipped: [], verdicts: [holds] },
   '1820012-fills-holes-early.txt': { skipped: [6, 7, 8, 9, 12, 13, 16], verdicts: [holds] },
+  '1820012-played-by-hand.txt': { skipped: [], verdicts: [] },
+  '30ca88d50-played-by-hand.txt': { skipped: [], verdicts: [] },
   '31cd1346f-a-leader-that-was-paused-answers-no-read.txt': { skipped: [], verdicts: [holds] },
   '31cd1346f-a-new-leader-finishes-a-membership-change.txt': { skipped: [], verdicts: [holds] },
   'b3d8d7b-a-doubled-vote-counts-once.txt': { skipped: [], verdicts: [] },
@@ -114,4 +118,59 @@ test.each([
 ])('a command may select a message in its released wording: %s', (released, current) => {
   expect(withCurrentMessageName(released, 'log')).toBe(current);
   expect(withCurrentMessageName(current, 'log')).toBe(current);
+});
+
+const friends = 'cluster friends=Amy,Ben,Cal';
+
+function playgroundOf(...lines: readonly string[]) {
+  const script = parseScript(lines.join('\n'), replayed(...lines).blocks);
+  return createPlayground({ title: '', script, createMachine });
+}
+
+test.each([
+  ['plan-crash Ben torn-persist prepare 2', 'crash Ben torn prepare 2'],
+  ['quietly plan-crash Ben never', 'spare Ben'],
+  ['partition Amy,Ben Cal', 'partition Amy Ben | Cal'],
+  ['partition Amy Ben Cal', 'partition Amy | Ben | Cal'],
+  ['hold prepare to=Ben', 'hold prepare all -> Ben'],
+  ['hold to=Ben prepare from=Amy', 'hold prepare Amy -> Ben'],
+  ['cut from=Amy', 'cut Amy -> all'],
+  ['mend from=Amy to=Ben', 'mend Amy -> Ben'],
+  ['delay 2s to=Ben', 'delay 2s all -> Ben'],
+  ['lie Ben from here on', 'lie Ben'],
+  ['honest Ben again', 'honest Ben'],
+  ['pause Ben Cal', 'pause Ben'],
+])('in a file, "%s" means "%s", and the playground’s prompt refuses it', (saved, current) => {
+  const { trace } = replayed(friends, current);
+  // A command may follow the output before it without a blank line.
+  expect(replayed(friends, '----', 'Amy is up', saved).trace).toEqual(trace);
+  const playground = playgroundOf(friends, saved);
+  expect(playground.playNextStep()).toBeNull();
+  expect(playground.undo() && playground.redo()).toBe(true);
+  expect(playground.records()).toEqual(trace);
+  expect(playground.scenarioText()).toBe(replayed(friends, '', saved).text);
+  expect(playgroundOf(friends).playCommand(saved)).not.toBeNull();
+});
+
+test('"plan-crash" without a point is refused, and kills no node', () => {
+  expect(replayScenario(`${friends}\nplan-crash Ben`, createMachine)).toMatchObject({ ok: false, line: 2 });
+});
+
+test.each([
+  ['cut from=Amy to=Ben', 'nothing passes from=Amy to=Ben'],
+  ['delay 2s to=Ben', 'messages delayed from now on: 2s to=Ben'],
+])('the output of "%s" repeats the saved words', (command, output) => {
+  expect(replayed(friends, command).blocks.at(-1)?.actualLines).toEqual([output]);
+});
+
+test('a file with the old syntax of faults opens unchanged in each command', { tags: 'slow' }, async () => {
+  const file = join(fixtures, '30ca88d50-played-by-hand.txt');
+  const lecture = join(folder, 'lecture.txt');
+  writeFileSync(lecture, `# Old\nformat 2\n\nrun ${file}\n\nuntil Amy prepares\nShe asks for promises.\n`);
+  expect(await runHere('scenario', file)).toMatchObject({ code: 0 });
+  expect(await runHere('play', file, '--print')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Cal will crash'),
+  });
+  expect(await runHere('lecture', lecture, '--headless')).toMatchObject({ code: 0, stderr: '' });
 });

@@ -31,7 +31,7 @@ import type { Datagram } from '../../../sim/world/process.js';
 import { replayScenario } from '../../../sim/scenario/replay.js';
 import { applyMove } from '../../../sim/scenario/commands.js';
 import { formatMove, type LinkSelector, type Move } from '../../../sim/scenario/move.js';
-import { commandNames, parseMove, playedMove } from '../../../sim/scenario/parse-move.js';
+import { commandNames, parseMove, parseSavedMove, playedMove } from '../../../sim/scenario/parse-move.js';
 import { nodesAwaitingDisk, isInjectedMessage } from '../../../sim/world/manual-world.js';
 import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../../../sim/scenario/scenario-world.js';
 import { moveSentence } from '../../../sim/play/move-sentence.js';
@@ -39,7 +39,7 @@ import type { PlaygroundOptions } from '../../../sim/play/script.js';
 import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
 import { nothingLine } from '../../../sim/scenario/notation/terms.js';
-import { valueWarning } from '../../../sim/scenario/value-warning.js';
+import { moveWarning } from '../../../sim/scenario/move-warning.js';
 import { findingSentences } from '../../../sim/scenario/verdict.js';
 import { isWordPrefix } from '../../../sim/scenario/selection.js';
 import { formatMessage, formatTimer } from '../../../sim/scenario/notation/notation.js';
@@ -200,7 +200,8 @@ class PlaygroundSession implements Playground {
     world.explanations = [];
     world.deliveryFaultRecords = [];
     world.moods.clear();
-    const parsed = parseMove(command);
+    const isFromFile = script.steps[this.#playedCommands.length]?.command === command;
+    const parsed = isFromFile ? parseSavedMove(command) : parseMove(command);
     if (!parsed.ok) return parsed.reason;
     const move = parsed.value;
     const played = applyMove(world.scenario, move);
@@ -216,7 +217,7 @@ class PlaygroundSession implements Playground {
     const comment = step?.command === command ? step.comment : [];
     const cluster = clusterOf(world.scenario);
     const opening = move.type === 'cluster' ? explainClusterRoles(world.votingStatus, cluster) : [];
-    const warning = valueWarning(move, true);
+    const warning = moveWarning(move, true);
     const taught = [
       ...opening,
       ...(findingSentences(move, cluster.trace, nodesAwaitingDisk(cluster.world)) ?? []),

@@ -1,8 +1,12 @@
-/** Warns of a value that is probably not what its author meant. It stays valid, since a value may be any text. */
-import { type Move, withRoundOption } from './move.js';
+/** Warns of a valid command that probably does not do what its author meant. */
+import { formatMove, type Move, withRoundOption } from './move.js';
 
 /** `hasRounds` says whether the cluster has the option `round=`. Returns null if there is nothing to warn of. */
-export function valueWarning(move: Move, hasRounds: boolean): string | null {
+export function moveWarning(move: Move, hasRounds: boolean): string | null {
+  const ignored = move.ignoredWords?.join(' ') ?? '';
+  if (ignored !== '') return `"${ignored}" is ignored, so this command means "${formatMove(move)}"`;
+  if ((move.type === 'release' || move.type === 'discard' || move.type === 'copy') && move.messages.to.length > 1)
+    return `"${move.type}" takes only the first message that matches; write one command for each receiver`;
   if (move.type !== 'propose' && move.type !== 'submit') return null;
   const { value } = hasRounds ? withRoundOption(move) : move;
   // A shell would remove quotes around a value, but a scenario keeps them.
