@@ -8,6 +8,7 @@ import {
   isPair,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   parseDocument,
   type Scalar,
@@ -56,6 +57,8 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     reason: `${file}:${lineAt(offset)}: ${what}`,
   });
 
+  const undecodable = text.isWellFormed() ? null : undecodableLineIn(withoutComments(text));
+  if (undecodable !== null) return { ok: false, reason: `${file}:${undecodable}: ${undecodableReason}` };
   const [mistake] = [...document.errors, ...document.warnings];
   if (mistake !== undefined) {
     const comment = commentBeforeBrace(text, document);
@@ -80,15 +83,11 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     },
   });
   const [half] = halves;
-  if (half !== undefined) {
-    const start = offsetOf(half);
-    const line = undecodableLineIn(text.slice(start, half.range?.[1]));
-    if (line !== null) return { ok: false, reason: `${file}:${lineAt(start) + line - 1}: ${undecodableReason}` };
+  if (half !== undefined)
     return refuse(
-      start,
+      offsetOf(half),
       'this text has a \\u escape that is not a complete Unicode character. Type the character itself instead',
     );
-  }
   const [alias] = aliases;
   if (alias !== undefined)
     return refuse(
@@ -107,6 +106,9 @@ export function readYaml(text: string, file: string): UncheckedPresetResult {
     },
   };
 }
+
+const withoutComments = (text: string): string =>
+  [...new Lexer().lex(text)].filter((token) => !token.startsWith('#')).join('');
 
 /** Returns the offset of a value between braces that a comment cuts short, as in `{ do: propose #1 }`, or null. */
 function commentBeforeBrace(text: string, document: Document.Parsed): number | null {

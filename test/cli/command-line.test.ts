@@ -12,13 +12,14 @@ import { runHere } from './run-here.js';
 const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function file(name: string, text: string): string {
+function file(name: string, text: string | Buffer): string {
   writeFileSync(path.join(folder, name), text);
   return path.join(folder, name);
 }
 
 const replicas = file('replicas.txt', 'localhost 20001\nlocalhost 20002\nlocalhost 20003\n');
 const badScenario = file('bad.txt', '# A slip.\ncluster friends=Amy,Ben\n\ndeliver Amy->Ben prepare\n');
+const legacyText = file('legacy.txt', Buffer.from('n1\nn\xe9\n', 'latin1'));
 const emptyScenario = file('empty.txt', '# Nothing.\n');
 const runRecord = '{"node":null,"incarnation":1,"sequence":0,"atMs":0,"kind":"run"}\n';
 const recording = file('short.ndjson', runRecord);
@@ -229,6 +230,8 @@ test.each<readonly [words: string, part: string]>([
   ['test --headless --bin true --test-count 10001', '--test-count: expected at most 10000 runs'],
   ['test --headless --bin true --concurrency 30000n', 'expected at most 100000 clients in all, found 150000'],
   ['test --headless --bin true --nodes n1,lin-kv', 'those of the services are reserved'],
+  [`test --headless --bin true --nodes-file ${legacyText}`, 'line 2: expected UTF-8, found bytes'],
+  [`sim --merge ${legacyText}`, 'legacy.txt:2: expected UTF-8, found bytes'],
   ['test --headless --bin true --nodes-file src', 'expected a file with up to 100 names, one on each line'],
   ['host --headless --bin true --values 3', '--values works only with --course'],
 ])('paxos-tui %s', async (words, part) => {

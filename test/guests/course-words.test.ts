@@ -1,5 +1,5 @@
 /** Files and texts for hosted programs of the course: configurations, datagrams, and invalid lines. */
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,6 +16,7 @@ import {
 } from '../../src/guests/course/frames.js';
 import { readCourseFolder } from '../../src/guests/course/folder.js';
 import { lastErrorText } from '../../src/guests/programs/program-output.js';
+import { undecodableReason } from '../../src/system/user-text.js';
 import { hostedMessageParts } from '../../src/views/words/json-words.js';
 
 const place = { group: '239.77.1.5', ports: { clients: 1, proposers: 2, acceptors: 3, learners: 4 } };
@@ -101,6 +102,43 @@ describe('a folder is read before anything in it is started', () => {
   ])('the script %j is checked for Windows line endings', (text, expected) => {
     writeFileSync(path.join(folder, 'client.sh'), text);
     expect(readCourseFolder(folder, null)).toMatchObject(expected);
+  });
+
+  function readWithConf(name: string, bytes: Buffer) {
+    rmSync(path.join(folder, 'paxos.conf'), { force: true });
+    writeFileSync(path.join(folder, name), bytes);
+    return readCourseFolder(folder, null);
+  }
+
+  test.each([
+    ['paxos.conf', 'utf8'],
+    ['paxos.conf', 'utf16le'],
+    ['config.txt', 'utf16le'],
+  ] as const)('%s in %s with a mark and CRLF is passed on as plain text, with its unknown lines', (name, encoding) => {
+    const text = `${defaultConf}author Zoë\n`;
+    const read = readWithConf(name, Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, encoding));
+    expect(read.ok && read.conventions.confTextFor(place, 3)).toBe(confWithAddresses(text, place));
+  });
+
+  test.each([
+    [
+      defaultConf.replace('proposers ', 'proposers\xa0'),
+      { reason: expect.stringContaining(`:2: ${undecodableReason}`) },
+    ],
+    [`${defaultConf}author Zoë\n`, { ok: true, remarks: [expect.stringContaining(`:5: ${undecodableReason}`)] }],
+    [`# für\n${defaultConf}timeout 1 # für\n`, { ok: true, remarks: [] }],
+  ])('undecodable bytes in paxos.conf are named unless they are in a comment, case %#', (text, expected) => {
+    expect(readWithConf('paxos.conf', Buffer.from(text, 'latin1'))).toMatchObject(expected);
+  });
+
+  test('undecodable bytes are named if they keep a JSON configuration from being used', () => {
+    const python = path.join(folder, 'python');
+    for (const name of ['src', 'logs']) mkdirSync(path.join(python, name), { recursive: true });
+    writeFileSync(path.join(python, 'src/main.py'), '');
+    const conf = path.join(python, 'logs/config.json');
+    writeFileSync(conf, '{\xa0}', 'latin1');
+    expect(readCourseFolder(python, null)).toMatchObject({ remarks: [`${conf}:1: ${undecodableReason}`] });
+    expect(readCourseFolder(python, conf)).toEqual({ ok: false, reason: `${conf}:1: ${undecodableReason}` });
   });
 });
 

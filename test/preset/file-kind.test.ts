@@ -172,6 +172,44 @@ python3 clidriver.py 3 Zoë 0
     expect(await told('run.sh', Buffer.from(script.replace('Zoë 0', 'Zoe 0 # ë'), 'latin1'), preset)).toBe('taken');
   });
 
+  const withSpace = (text: string, after: string): Buffer =>
+    Buffer.from(text.replace(`${after} `, `${after}\xa0`), 'latin1');
+  const hosts = 'PROPOSERS 1\nACCEPTORS 1\nLEARNERS 1\nlocalhost 10000 con\nlocalhost 10001 con\nlocalhost 10002 con\n';
+  const script = `${hosts.replace(/.+/g, 'echo "$&" >> hosts.txt')}for i in 0 1 2; do python3 condriver.py $i & done\nsleep 1\n`;
+
+  test.each([
+    ['mine.yaml', 4, withSpace(mine('x'), 'clients:'), preset],
+    ['config.txt', 1, withSpace(replicas, 'localhost'), preset],
+    ['config.txt', 1, withSpace(replicas, 'localhost'), config],
+    ['peers', 1, withSpace(replicas, 'localhost'), preset],
+    ['hosts.txt', 5, withSpace(hosts, '10001'), preset],
+    ['run.sh', 5, withSpace(script, '10001'), preset],
+    ['paxos.conf', 1, withSpace(conf, 'clients'), preset],
+    ['paxos.conf', 4, withSpace(conf, 'learners'), groups],
+    ['paxos.conf', 1, withSpace(conf, '239.0.0.1'), groups],
+  ])('are named as the cause if %s is refused for line %d, case %#', async (name, line, bytes, read) => {
+    expect(await told(name, bytes, read)).toBe(`${name}:${line}: ${undecodableReason}`);
+  });
+
+  test.each([
+    ['run.sh', 8, withSpace(script, 'sleep')],
+    ['paxos.conf', 5, withSpace(`${conf}interface 127.0.0.1\n`, 'interface')],
+  ])('are named as the cause if %s is run without line %d', async (name, line, bytes) => {
+    const warnings: string[] = [];
+    const read = (file: string) =>
+      loadPreset(file, { presetsFolder: folder, overrides: [], warn: (text) => warnings.push(text) });
+    expect(await told(name, bytes, read)).toBe('taken');
+    expect(warnings[0]).toMatch(new RegExp(`${name}:${line}: .*ignored: ${undecodableReason}$`));
+  });
+
+  test.each([
+    ['mine.yaml', mine('a: b', 'für'), 'not valid YAML'],
+    ['config.txt', replicas.replace('10000', '99999 # für'), 'expected a port'],
+    ['run.sh', script.replace('10000 con" >> hosts.txt', '99999 con" >> hosts.txt # für'), 'port'],
+  ])('in a comment are not blamed for another mistake in %s', async (name, text, cause) => {
+    expect(await told(name, Buffer.from(text, 'latin1'), preset)).toContain(cause);
+  });
+
   test('are accepted in a comment', async () => {
     expect(await told('mine.yaml', Buffer.from(mine('Zoe', 'für Zoë'), 'latin1'), preset)).toBe('taken');
     const remark = Buffer.from('# für mich\n', 'latin1');

@@ -7,7 +7,7 @@ import { recordingLine } from '../../src/schema/released-names.js';
 import { readRecording } from '../../src/recording/read.js';
 import { recordedSession } from '../../src/recording/session.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { undecodableReason } from '../../src/system/user-text.js';
+import { binaryReason, undecodableReason } from '../../src/system/user-text.js';
 import { TraceScript } from '../checker/trace-script.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-recording-'));
@@ -100,6 +100,12 @@ describe('an invalid recording is refused in one sentence', () => {
     ['an empty file', '', 'FILE: is empty'],
     ['blank lines', '\n\n', 'FILE: is empty'],
     ['another file', 'title: run2\n', notARecording],
+    ['UTF-16 without a byte-order mark', Buffer.from(lines.join('\n'), 'utf16le'), `FILE:1: ${binaryReason}`],
+    [
+      'an undecodable byte outside a value',
+      Buffer.from(lines.with(1, `\xa0${lines[1]}`).join('\n'), 'latin1'),
+      `FILE:2: ${undecodableReason}`,
+    ],
     ['other JSON', '{"a":1}\n', notARecording],
     ['half of a first line', lines[0]?.slice(0, 40), notARecording],
     ['a recording without its beginning', lines[1], notARecording],

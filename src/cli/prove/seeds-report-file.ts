@@ -144,11 +144,9 @@ export function readReportFile(file: string): ReadReportResult {
   if (!read.ok) return { ok: false, reason: `${file}: ${read.reason}` };
   const { text } = read;
   const parsed = v.safeParse(reportFileSchema, parseJson(text), { abortEarly: true });
-  if (parsed.success) {
-    const line = undecodableLineIn(text);
-    if (line !== null) return { ok: false, reason: `${file}:${line}: ${undecodableReason}` };
-    return { ok: true, report: parsed.output };
-  }
+  const line = undecodableLineIn(text);
+  if (line !== null) return { ok: false, reason: `${file}:${line}: ${undecodableReason}` };
+  if (parsed.success) return { ok: true, report: parsed.output };
   const isCut = parseJson(text) === undefined && (text.trim() === '' || reportStartPattern.test(text));
   return { ok: false, reason: isCut ? truncatedReportText(file, text) : notAReportText(file) };
 }

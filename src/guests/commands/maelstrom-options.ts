@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type ConsistencyModel, consistencyModels, nodeCountMax } from '../../schema/hosted-settings.js';
 import { fileBytesMax, readUserFile } from '../../system/user-file.js';
+import { undecodableLineIn, undecodableReason } from '../../system/user-text.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { ownCommand } from '../../system/own-command.js';
 
@@ -75,6 +76,8 @@ export function parseNodeNames(text: string): readonly string[] {
 
 function readNodesFile(file: string): readonly string[] {
   const read = readUserFile(file, fileBytesMax.nodeNames);
+  const line = read.ok ? undecodableLineIn(read.text) : null;
+  if (line !== null) throw new InvalidArgumentError(`line ${line}: ${undecodableReason}`);
   const text = read.ok ? read.text.trim() : '';
   if (text !== '') return parseNodeNames(text.split(/\s+/).join(','));
   const found = read.ok ? 'is empty' : read.reason;

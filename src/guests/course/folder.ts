@@ -16,6 +16,7 @@ import {
 import path from 'node:path';
 import { accessRefusal, isFile, lookAt } from '../../system/look-at.js';
 import { fileBytesMax, readUserBytes, readUserFile } from '../../system/user-file.js';
+import { commentBeforeUndecodable, undecodableLineIn, undecodableReason } from '../../system/user-text.js';
 import { basename, join, relative } from 'node:path';
 import type { GroupName } from '../../paxos/settings/groups.js';
 import { formatList } from '../../views/words/words.js';
@@ -75,8 +76,11 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
     if (read?.ok === false) return failureResult(`${file}: ${read.reason}`);
     const conf = read?.text ?? null;
     if (conf !== null && isJsonConf(conf)) return { ...place, conventions: pythonConventions(conf), remarks: [] };
-    if (config === null) return { ...place, conventions: pythonConventions(null), remarks: [] };
-    return failureResult(`${config}: expected JSON with "clients", "proposers", "acceptors" and "learners"`);
+    const remarks = undecodableRemarks(file, conf ?? '');
+    if (config === null) return { ...place, conventions: pythonConventions(null), remarks };
+    return failureResult(
+      remarks[0] ?? `${config}: expected JSON with "clients", "proposers", "acceptors" and "learners"`,
+    );
   }
   const deadLink = missing.find((name) => isBrokenSymlink(path.join(folder, name)));
   if (deadLink !== undefined)
@@ -97,6 +101,7 @@ export function readCourseFolder(folder: string, config: string | null): CourseF
   const conf = readConf(folder, config);
   if (!conf.ok) return conf;
   const remarks = [
+    ...conf.remarks,
     ...(notExecutable.length === 0 ? [] : [notExecutableWarning(notExecutable)]),
     ...(withWindowsLines.length === 0
       ? []
@@ -123,27 +128,36 @@ const findConfFiles = (folder: string): readonly string[] =>
     .map((name) => path.join(folder, name))
     .filter(isFile)
     .filter((file) => {
-      const read = readUserBytes(file, confBytesMax);
-      return read.ok && missingRoles(read.bytes.toString('latin1')).length === 0;
+      const read = readUserFile(file, confBytesMax);
+      return read.ok && missingRoles(read.text).length === 0;
     });
 
 const confBytesMax = 100_000;
 
-type ConfResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly reason: string };
+type ConfResult =
+  | { readonly ok: true; readonly text: string; readonly remarks: readonly string[] }
+  | { readonly ok: false; readonly reason: string };
 
 function readConf(folder: string, config: string | null): ConfResult {
   const usual = [path.join(folder, 'paxos.conf'), ...findConfFiles(folder), path.join(folder, '..', 'paxos.conf')];
   const file = config ?? usual.find(isFile);
-  if (file === undefined) return { ok: true, text: defaultConf };
+  if (file === undefined) return { ok: true, text: defaultConf, remarks: [] };
   if (!isFile(file)) return failureResult(`${file}: there is no such file`);
-  // The programs get this file as it was saved, with only its addresses replaced, so it is not decoded.
-  const read = readUserBytes(file, fileBytesMax.courseSettings);
+  const read = readUserFile(file, fileBytesMax.courseSettings);
   if (!read.ok) return failureResult(`${file}: ${read.reason}`);
-  const text = read.bytes.toString('latin1');
+  const { text } = read;
+  const remarks = undecodableRemarks(file, text);
   const missing = missingRoles(text);
-  if (missing.length === 0) return { ok: true, text };
+  // Other lines may be settings of the programs, so they are passed on.
+  if (missing.length === 0) return { ok: true, text, remarks };
   const expected = `expected a line for each role, such as "${missing[0]} 239.0.0.1 6000"`;
-  return failureResult(`${file}: ${expected}; found no line for ${formatList(missing)}`);
+  return failureResult(remarks[0] ?? `${file}: ${expected}; found no line for ${formatList(missing)}`);
+}
+
+/** Names the first line that has undecodable bytes outside a comment, if there is one. */
+function undecodableRemarks(file: string, text: string): readonly string[] {
+  const line = undecodableLineIn(text, commentBeforeUndecodable);
+  return line === null ? [] : [`${file}:${line}: ${undecodableReason}`];
 }
 
 /**

@@ -4,6 +4,7 @@
  * replicas are numbered from 0. The file needs 2f+1 lines to tolerate f failed replicas.
  */
 
+import { encodingProblem } from '../../system/user-text.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { Mistake } from '../shapes/problem.js';
 
@@ -57,7 +58,7 @@ export function parseReplicasConfig(
       replica === null
         ? `${expectedLineMessage}, found "${plain}"`
         : replicaLineMistake(replica, lines, remoteHostAdvice);
-    if (reason !== null) mistakes.push({ lineNumber, reason });
+    if (reason !== null) mistakes.push({ lineNumber, reason: encodingProblem(plain) ?? reason });
     if (replica !== null) lines.push({ ...replica, lineNumber });
   }
   if (mistakes.length > 0) return { ok: false, mistakes };

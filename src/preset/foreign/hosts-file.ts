@@ -3,6 +3,7 @@
  * one per line. The first process has id 0, the second has id 1, and so on.
  */
 
+import { encodingProblem } from '../../system/user-text.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { nodesPerRoleMax } from '../shapes/preset-faults.js';
 import type { Mistake } from '../shapes/problem.js';
@@ -37,7 +38,7 @@ export function parseHostsFile(lines: readonly HostsLine[]): HostsFileResult {
     const words = text.replace(/#.*$/, '').trim().split(/\s+/);
     if (words[0] === '') continue;
     const addMistake = (reason: string | null): void => {
-      if (reason !== null) mistakes.push({ lineNumber, reason });
+      if (reason !== null) mistakes.push({ lineNumber, reason: encodingProblem(words.join(' ')) ?? reason });
     };
     const [next] = roleNames.filter((role) => !counts.has(role));
     if (next === undefined || (mistakes.length > 0 && parseRoleName(words) === null)) {

@@ -8,6 +8,7 @@
  */
 import { maxOf } from '../../collections/long-lists.js';
 import { type MulticastGroup, type GroupName, groupNames } from '../../paxos/settings/groups.js';
+import { encodingProblem } from '../../system/user-text.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { type Mistake, quote } from '../shapes/problem.js';
 
@@ -44,11 +45,13 @@ export function readPaxosConf(text: string): PaxosConfResult {
   const exact = new Set(all.map(({ words: [word] }) => word));
   const lines = new Map<ConfKey, ConfLine>();
   const passedOver: Mistake[] = [];
+  const undecodable: Mistake[] = [];
   const mistakes: Mistake[] = [];
   for (const line of all) {
     const [word = ''] = line.words;
     if (word === '') continue;
     const { lineNumber } = line;
+    const cause = encodingProblem(line.words.join(' '));
     // Accept other spellings of a role, such as `Clients` or `client` for `clients`. A line with the exact spelling
     // takes priority.
     const loose = groupNames.find((name) => [name, name.slice(0, -1)].includes(word.toLowerCase()));
@@ -56,7 +59,8 @@ export function readPaxosConf(text: string): PaxosConfResult {
       confKeys.find((known) => known === word) ?? (loose !== undefined && !exact.has(loose) ? loose : undefined);
     if (key === undefined) {
       const reason = `the unknown setting ${quote(word)} is ignored${didYouMean(word, confKeys)}`;
-      passedOver.push({ lineNumber, reason });
+      passedOver.push({ lineNumber, reason: cause === null ? reason : `this line is ignored: ${cause}` });
+      if (cause !== null) undecodable.push({ lineNumber, reason: cause });
       continue;
     }
     const first = lines.get(key);
@@ -64,10 +68,14 @@ export function readPaxosConf(text: string): PaxosConfResult {
       first === undefined
         ? confLineMistake(key, line)
         : `"${key}" is already set in line ${first.lineNumber}; remove one of the two lines`;
-    if (mistake !== null) mistakes.push({ lineNumber, reason: mistake });
+    if (mistake !== null) mistakes.push({ lineNumber, reason: cause ?? mistake });
     if (first === undefined) lines.set(key, line);
   }
-  return mistakes.length > 0 ? { ok: false, mistakes } : buildPaxosConf(lines, passedOver);
+  if (mistakes.length > 0) return { ok: false, mistakes };
+  // A missing role may stand in a line that could not be decoded.
+  if (undecodable.length > 0 && groupNames.some((name) => !lines.has(name)))
+    return { ok: false, mistakes: undecodable };
+  return buildPaxosConf(lines, passedOver);
 }
 
 /** Splits a line into words. `clients=239.0.0.1:5000` gives the same words as `clients 239.0.0.1 5000`. */

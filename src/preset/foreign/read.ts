@@ -14,18 +14,26 @@ import {
   type UncheckedPresetResult,
 } from '../shapes/problem.js';
 import { readPaxosConf } from './paxos-conf.js';
-import { undecodableReason } from '../../system/user-text.js';
+import { commentBeforeUndecodable, undecodableLineIn, undecodableReason } from '../../system/user-text.js';
 import { printable } from '../../views/words/printable.js';
 import { formatQuantity } from '../../views/words/words.js';
 import type { PresetInput } from '../kind.js';
 
 export function readRunScriptFile(text: string, file: string): UncheckedPresetResult {
-  const { hostsLines, launches, faults, warnings, mistakes } = readRunScript(text);
+  const { hostsLines, launches, faults, mistakes, warnings: passedOver } = readRunScript(text);
+  const warnings = withEncodingAsCause(passedOver, text, `a command in this line is ignored: ${undecodableReason}`);
   if (hostsLines.length === 0 && /main\.py\b.*\s(?:-r|--role)\b/.test(text))
     return { ok: false, reason: pythonCourseReason(file) };
   // A line that was not followed may be the cause of a mistake, so it comes first.
   const invalid = (all: readonly Mistake[]): UncheckedPresetResult =>
-    invalidFile(file, [...warnings.filter((each) => !all.some(({ reason }) => reason === each.reason)), ...all]);
+    invalidFile(
+      file,
+      withEncodingAsCause(
+        [...passedOver.filter((each) => !all.some(({ reason }) => reason === each.reason)), ...all],
+        text,
+        undecodableReason,
+      ),
+    );
   if (mistakes.length > 0) return invalid(mistakes);
   if (hostsLines.length === 0) {
     const reason =
@@ -66,6 +74,15 @@ export function readRunScriptFile(text: string, file: string): UncheckedPresetRe
       (key === 'clients' ? ofClients : key === 'faults' ? faults : [])[Number(index)]?.lineNumber ?? null,
     );
   return validFile(file, { data, locationOf }, [...warnings, ...unusedFlagWarnings(launches)]);
+}
+
+/** Gives `reason` to the mistakes in lines that have undecodable bytes outside a comment. */
+function withEncodingAsCause(mistakes: readonly Mistake[], text: string, reason: string): readonly Mistake[] {
+  const lines = text.split('\n');
+  return mistakes.map((mistake) => {
+    const line = lines[(mistake.lineNumber ?? 0) - 1] ?? '';
+    return undecodableLineIn(line, commentBeforeUndecodable) === null ? mistake : { ...mistake, reason };
+  });
 }
 
 /** A script that gives one node a flag gives it to all, so one warning is enough. */
