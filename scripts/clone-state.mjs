@@ -24,7 +24,7 @@ const sources = [
   'package-lock.json',
   'tsconfig.json',
 ];
-const products = ['dist', 'course/paxos.cjs'];
+const products = ['dist', 'course/paxos.cjs', 'course/THIRD-PARTY-LICENSES.txt'];
 
 /**
  * The packages that package.json names, each with its exact version. All are `devDependencies`, since the bundles contain

@@ -176,6 +176,10 @@ describe('course-kit', () => {
       });
     }
     expect(readdirSync(kit).sort()).toEqual([...readdirSync(courseFolder), 'LICENSE'].sort());
+    const textOf = (name: string): string => readFileSync(path.join(kit, name), 'utf8');
+    const bundled = new Set(textOf('paxos.cjs').match(/(?<=^\/\/ .*node_modules\/)(?:@[^/]+\/)?[^/]+/gm));
+    expect(bundled).toContain('ws');
+    for (const name of bundled) expect(textOf('THIRD-PARTY-LICENSES.txt')).toContain(`\n${name} `);
     const help = spawnSync(path.join(kit, 'learn.sh'), ['--help'], { encoding: 'utf8' });
     expect(help).toMatchObject({ status: 0, stderr: '' });
     expect(help.stdout).toContain('usage: ./learner.sh ID CONFIG');
