@@ -7,6 +7,7 @@ import { loadClusterWithKey } from '../standalone.js';
 import { type ClientListener, type ClientOptions, openClient, type StandaloneClient } from './standalone-client.js';
 import type { Installation } from '../../cli/basics/installation.js';
 import { appArguments, type RunOptions } from '../../cli/basics/run-options.js';
+import { hasCodeOf } from '../../protocols/log/core/apps/custom.js';
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { type InputLine, readLines } from '../../system/input-lines.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
@@ -123,9 +124,11 @@ async function waitForOutcome(
   clearTimeout(timer);
   if (first === 'late') {
     const waited = `${(client.timeoutMs ?? 0) / 1_000} s`;
+    // A client that has detected a user's app does not know its file.
+    const app = hasCodeOf(client.app) ? shellQuoted(appArguments(client)) : 'the same file for --app';
     printNotice(
       `line ${lineNumber}: no answer within ${waited} from ${replicaAddressesText(client)}; ` +
-        `check that a majority of the replicas are running, and that they use ${shellQuoted(appArguments(client))}`,
+        `check that a majority of the replicas are running, and that they use ${app}`,
     );
     return clientExitCodes.notInTime;
   }

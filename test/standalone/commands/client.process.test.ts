@@ -3,18 +3,21 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { recordRunningApp } from '../../../src/standalone/local-app.js';
+import { binaryReason } from '../../../src/system/user-text.js';
 import { mainPath, type Program, start } from '../../cli/program.js';
 import { freeUdpPorts } from '../../free-port.js';
 import { exitOf, within } from '../../waiting.js';
 
 let folder = '';
+let ports: readonly number[] = [];
 const started: Program[] = [];
 const clients: { readonly kill: () => void; readonly code: Promise<number | null> }[] = [];
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-by-hand-'));
-  const ports = await freeUdpPorts(3);
+  ports = await freeUdpPorts(3);
   writeFileSync(path.join(folder, 'config.txt'), ports.map((port) => `localhost ${port}\n`).join(''));
 });
 
@@ -109,7 +112,8 @@ test('a client stores piped text as it was written, or stops at the line that it
   const refusal = (reason: string) => [2, 'café\n', expect.stringContaining(`line 2: ${reason}`)];
   expect((await pipe('\ufeffput k café\r\nget k\r\n', 'utf16le')).slice(0, 2)).toEqual([0, 'ok\ncafé\n']);
   expect(await pipe('get k\nput k thé\ndelete k\n', 'latin1')).toEqual(refusal('expected UTF-8, found'));
-  expect(await pipe('get k\nput k "a\0b"\n', 'utf8')).toEqual(refusal('expected text, found the control character'));
+  expect(await pipe('get k\nput k "a\x07b"\n', 'utf8')).toEqual(refusal('expected text, found the control character'));
+  expect(await pipe('get k\n', 'utf16le')).toEqual([2, '', expect.stringContaining(`line 1: ${binaryReason}`)]);
   expect(await pipe(`get k\nput k ${'x'.repeat(7_901)}\n`, 'utf8')).toEqual(refusal('the value would be too long'));
   const [code, stdout, stderr] = await pipe('put k a\u00a0b\nput\u00a0k\u00a0c\nget\u3000k\nget k\n', 'utf8');
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^ok\n(not understood.*\n){2}"?a\u00a0b"?\n$/)]);
@@ -171,4 +175,17 @@ test('SHUTDOWN ends a chat client, as in the older message log program', async (
   const asked = client();
   asked.ask('SHUTDOWN');
   expect(await asked.code).toBe(0);
+});
+
+test('a client that gets no answer from a user’s app names its file only if it knows it', async () => {
+  writeFileSync(path.join(folder, 'mine.mjs'), 'export const create = () => ({}); export const apply = () => "ok";');
+  onTestFinished(recordRunningApp({ ports: ports.map((port) => ({ port })) }, 'custom'));
+  const adviceOf = async (...words: string[]): Promise<string> => {
+    const asked = client('--timeout', '0.5', ...words);
+    asked.ask('add');
+    expect(await asked.code).toBe(1);
+    return asked.stderr();
+  };
+  expect(await adviceOf()).toMatch(/ that they use the same file for --app$/m);
+  expect(await adviceOf('--app', 'mine.mjs')).toMatch(/ that they use --app \S*mine\.mjs'?$/m);
 });
