@@ -175,10 +175,11 @@ python3 clidriver.py 3 Zoë 0
   const withSpace = (text: string, after: string): Buffer =>
     Buffer.from(text.replace(`${after} `, `${after}\xa0`), 'latin1');
   const hosts = 'PROPOSERS 1\nACCEPTORS 1\nLEARNERS 1\nlocalhost 10000 con\nlocalhost 10001 con\nlocalhost 10002 con\n';
-  const script = `${hosts.replace(/.+/g, 'echo "$&" >> hosts.txt')}for i in 0 1 2; do python3 condriver.py $i & done\nsleep 1\n`;
+  const echoes = hosts.replace(/.+/g, 'echo "$&" >> hosts.txt');
+  const script = `${echoes}for i in 0 1 2; do python3 condriver.py $i & done\nsleep 1\n`;
 
   test.each([
-    ['mine.yaml', 4, withSpace(mine('x'), 'clients:'), preset],
+    ['mine.yaml', 6, withSpace(`${mine('x')}faults: [{ at: 1s, kill: a1 }]\n`, 'faults:'), preset],
     ['config.txt', 1, withSpace(replicas, 'localhost'), preset],
     ['config.txt', 1, withSpace(replicas, 'localhost'), config],
     ['peers', 1, withSpace(replicas, 'localhost'), preset],
