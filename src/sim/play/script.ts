@@ -31,11 +31,15 @@ export function parseScript(
   const steps: ScriptStep[] = [];
   let from = 0;
   for (const { line, command, eventCount } of commands) {
-    steps.push({ command, eventCount, comment: commentParagraphs(lines.slice(from, line - 1)) });
+    const comment = commentParagraphs(lines.slice(from, line - 1));
+    steps.push({ command: withSingleSpaces(command), eventCount, comment });
     from = line;
   }
   return { steps, closingComment: commentParagraphs(lines.slice(from)) };
 }
+
+/** The form in which the playground compares a command with the scenario's. */
+export const withSingleSpaces = (command: string): string => command.trim().replace(/\s+/g, ' ');
 
 /**
  * Returns the comments between two commands. Consecutive lines with # form a paragraph. Other lines are skipped:

@@ -152,6 +152,11 @@ test.each([
   expect(playgroundOf(friends).playCommand(saved)).not.toBeNull();
 });
 
+test('extra spaces do not make the playground take a file’s command for a typed one', () => {
+  const playground = playgroundOf(friends, 'partition  Amy Ben ', 'heal');
+  expect([playground.playNextStep(), playground.playNextStep()]).toEqual([null, null]);
+});
+
 test('"plan-crash" without a point is refused, and kills no node', () => {
   expect(replayScenario(`${friends}\nplan-crash Ben`, createMachine)).toMatchObject({ ok: false, line: 2 });
 });

@@ -35,7 +35,7 @@ import { commandNames, parseMove, parseSavedMove, playedMove } from '../../../si
 import { nodesAwaitingDisk, isInjectedMessage } from '../../../sim/world/manual-world.js';
 import { createScenarioState, type ScenarioCluster, type ScenarioState } from '../../../sim/scenario/scenario-world.js';
 import { moveSentence } from '../../../sim/play/move-sentence.js';
-import type { PlaygroundOptions } from '../../../sim/play/script.js';
+import { type PlaygroundOptions, withSingleSpaces } from '../../../sim/play/script.js';
 import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import type { Timer } from '../../../paxos/effect.js';
 import { nothingLine } from '../../../sim/scenario/notation/terms.js';
@@ -97,7 +97,7 @@ class PlaygroundSession implements Playground {
   }
 
   playCommand(command: string): string | null {
-    const refusal = this.#perform(command.trim().replace(/\s+/g, ' '));
+    const refusal = this.#perform(withSingleSpaces(command));
     if (refusal === null) {
       if (this.#undone.at(-1) === this.#playedCommands.at(-1)?.command) this.#undone.pop();
       else {
