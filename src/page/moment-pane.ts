@@ -92,16 +92,13 @@ const comparedMilestonesMax = 6;
 export function showComparison(branches: readonly (readonly [title: string, story: RunStory])[], since: number): void {
   fill(
     'branches',
-    branches.flatMap(([title, { feed, verdict }]) => {
+    branches.flatMap(([title, { feed, verdict, lastObstacle }]) => {
+      const facts = { ...feed, verdict: { ...verdict, ...lastObstacle }, elapsedMs: feed.cluster.lastRecordAtMs };
       const milestones = branchMilestones(feed, since);
       const more = milestones.length - comparedMilestonesMax;
       return [
         create('h2', {}, title),
-        create(
-          'p',
-          {},
-          `${verdictTexts[verdict.state]}: ${outcomeText({ ...feed, verdict, elapsedMs: feed.cluster.lastRecordAtMs })}`,
-        ),
+        create('p', {}, `${verdictTexts[verdict.state]}: ${outcomeText(facts)}`),
         create(
           'ul',
           {},

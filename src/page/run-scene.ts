@@ -42,7 +42,8 @@ export function runSceneOf(story: RunStory, row: number, moment: PastMoment): Ru
 
 /** What a dashboard knows that replays the recording, and has stopped at this moment. */
 export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFacts {
-  const { event, cluster, slots, traffic, turns, verdict } = moment;
+  const { event, cluster, slots, traffic, turns } = moment;
+  const verdict = cluster.endReason === null ? moment.verdict : { ...moment.verdict, ...story.lastObstacle };
   const violations = story.violationsUpTo(row);
   const atMs = cluster.lastRecordAtMs;
   return {

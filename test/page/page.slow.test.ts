@@ -276,7 +276,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     );
   });
 
-  test('a killed node is dead at once, and V twice returns to the same place', async () => {
+  test('a killed node is dead at once, a blocked branch reads BLOCKED, and V twice returns to its place', async () => {
     await openKind('run2', '#event-187,kill-p2');
     expect(await shown('actions')).toContain('restarted r');
     await openKind('run3');
@@ -286,6 +286,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
       await press('X');
     }
     await press('G');
+    expect(await shown('outcome')).toContain('BLOCKED');
+    expect(await shown('branches')).toContain('Branch, with a1 killed and a2 killed✓ Safety holds: BLOCKED');
     await select('a1');
     await press('r', 'G');
     const end = await shown('when');
