@@ -36,8 +36,8 @@ describe('the original run is kept', () => {
     await user.press('V', 'V');
     expect([user.store.facts.events.total, deadOf(user)]).toEqual([total, []]);
     // The session has switched too, not only the screen.
-    await user.type(':', 'kill p1');
-    expect(deadOf(user)).toEqual(['p1']);
+    await user.type(':', 'kill p2');
+    expect([noticeOf(user), deadOf(user)]).toEqual(['p2 is killed.', ['p2']]);
   });
 
   test('if A on it replaces the branch', async () => {
