@@ -73,13 +73,13 @@ test('in ASCII, the plots are solid bars, and a narrow table names its rate', ()
     |        +                    :                    :               :           |
     |         |0:00     |0:10     |0:20      |0:30     |0:40      |0:50     |1:00  |
     +- What happened from each change to the next ---------------------------------+
-    | from    change                   answers/s  median wait  longest pause  lost |
-    | 0:00.0  start                     1 in all       100 ms         100 ms     - |
-    | 0:00.1  no fault                        10       100 ms         100 ms     - |
-    | 0:20.0  loss 30%                         4       250 ms         250 ms     - |
-    | 0:40.0  r1 killed                        0            -           15 s     - |
-    | 0:55.0  network healed, r1               0            -     9 s so far     - |
-    |         restarted                                                            |
+    | from    change              answers/s  median wait  longest pause  msgs lost |
+    | 0:00.0  start                1 in all       100 ms         100 ms          - |
+    | 0:00.1  no fault                   10       100 ms         100 ms          - |
+    | 0:20.0  loss 30%                    4       250 ms         250 ms          - |
+    | 0:40.0  r1 killed                   0            -           15 s          - |
+    | 0:55.0  network healed,             0            -     9 s so far          - |
+    |         r1 restarted                                                         |
     +------ simulated slow motion: costs compare only at full speed; + leads there +"
   `);
 });

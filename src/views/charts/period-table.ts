@@ -26,6 +26,8 @@ type Column = {
   /** The cell for a spreadsheet, in `unit`; null if there is no figure. */
   plain(period: Period, facts: TableFacts): number | string | null;
   readonly unit?: string;
+  /** The heading for a spreadsheet, if it differs. */
+  readonly csvHeading?: string;
 };
 
 const periodColumns = [
@@ -68,11 +70,19 @@ const periodColumns = [
     plain: ({ longestPauseMs }, { isCounted }) => (isCounted ? null : longestPauseMs),
     unit: 'ms',
   },
-  { heading: 'lost', holds: 'figure', yields: 2, cell: lostCell, plain: lostPercent, unit: '%' },
+  {
+    heading: 'msgs lost',
+    csvHeading: 'lost',
+    holds: 'figure',
+    yields: 2,
+    cell: lostCell,
+    plain: lostPercent,
+    unit: '%',
+  },
 ] as const satisfies readonly Column[];
 
 /** Spreadsheets address a column by its place, so a new one goes last. */
-const csvColumns: readonly Pick<Column, 'heading' | 'plain' | 'unit'>[] = [
+const csvColumns: readonly Pick<Column, 'heading' | 'csvHeading' | 'plain' | 'unit'>[] = [
   ...periodColumns,
   { heading: 'mean wait', plain: ({ meanWaitMs }) => meanWaitMs, unit: 'ms' },
   { heading: 'p99 wait', plain: ({ waits }) => waits.percentileMs(99), unit: 'ms' },
@@ -96,7 +106,9 @@ export function plainTable(periods: readonly Period[], facts: TableFacts): reado
   const textOf = (value: number | string | null): string =>
     typeof value === 'number' ? String(Number(value.toFixed(3))) : (value ?? '');
   return [
-    csvColumns.map(({ heading, unit }) => (unit === undefined ? heading : `${heading} (${unit})`)),
+    csvColumns.map(({ heading, csvHeading = heading, unit }) =>
+      unit === undefined ? csvHeading : `${csvHeading} (${unit})`,
+    ),
     ...periods.map((period) => csvColumns.map(({ plain }) => textOf(plain(period, facts)))),
   ];
 }

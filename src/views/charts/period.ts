@@ -7,6 +7,11 @@ import type { ChangeKind, RunChange } from './changes.js';
 /** Fewer answers say how long each took, and not how many the cluster can give. */
 const answersForRateMin = 10;
 
+/** A shorter period has only the answers that were under way when it began, and they come in one burst. */
+const waitsForRateMin = 2;
+/** Bounds on that time. A backlog that takes seconds to clear does show what the cluster can give. */
+const busyForRateMs = { min: 10, max: 2_000 };
+
 /** A node with news reports when the interval has passed, or a tick later. After a longer gap, it had been idle. */
 export const reportSpanMaxMs = 2 * activityCountsIntervalMs;
 
@@ -56,12 +61,19 @@ export class Period {
     });
   }
 
-  /** Answers a second, without the idle time at either end; null if no request waited, or few were answered. */
+  /** Answers a second, without the idle time at either end; null if no request waited, or few were answered, or briefly. */
   get rate(): number | null {
-    if (this.answered > 0 && this.answered < answersForRateMin) return null;
+    if (this.isTooShort || (this.answered > 0 && this.answered < answersForRateMin)) return null;
     const busyMs = this.busyToMs - this.busyFromMs;
     if (busyMs <= 0) return null;
     return this.clientReports.size === 0 ? (1_000 * this.answered) / busyMs : this.#reportedRate(busyMs);
+  }
+
+  /** Whether it has enough answers for a rate, but they came in too short a time. */
+  get isTooShort(): boolean {
+    const { min, max } = busyForRateMs;
+    const neededMs = Math.min(max, Math.max(min, waitsForRateMin * (this.meanWaitMs ?? 0)));
+    return this.answered >= answersForRateMin && this.busyToMs - this.busyFromMs < neededMs;
   }
 
   /** Clients report at different moments, so each has its own time. */

@@ -3,6 +3,7 @@
  * columns wide. Each row of the table is divided into bars by itself, so the plots agree with the table, and nothing is
  * drawn on the wrong side of a mark.
  */
+import { maxOf } from '../../collections/long-lists.js';
 import { type Bucket, sumOfBuckets } from './buckets.js';
 import { Period } from './period.js';
 
@@ -39,14 +40,16 @@ const barsMin = 10;
 export function plotValuesOf(source: PlotSource): { rates: readonly number[]; lossPercents: readonly number[] } {
   const { columns, columnMs, endMs } = source;
   const rates = columns.map(() => 0);
+  const burstRates = columns.map(() => 0);
   const lossPercents = columns.map(() => 0);
   for (const row of rowsOf(source)) {
     const { period, counts, fromMs, toMs, countBefore } = row;
     const countIn = (name: CountName, { from, to }: Bar): number => countBefore(name, to) - countBefore(name, from);
     // The column of a mark belongs to the row that it begins, unless the row before would then not be seen.
     const nextRowColumn = toMs < endMs ? Math.floor(toMs / columnMs) : columns.length;
+    const ownRates = period.isTooShort ? burstRates : rates;
     const draw = (name: 'answered' | 'lost', bar: Bar, value: number): void => {
-      const values = name === 'lost' ? lossPercents : rates;
+      const values = name === 'lost' ? lossPercents : ownRates;
       for (let column = bar.from; column < bar.to; column++) {
         const isOwn = column < nextRowColumn || countBefore(name, column) === 0;
         if (isOwn && gapAt(row, name, column) < bar.to - bar.from)
@@ -64,7 +67,9 @@ export function plotValuesOf(source: PlotSource): { rates: readonly number[]; lo
       if (lost > 0) draw('lost', bar, (100 * lost) / (lost + countIn('arrived', bar)));
     }
   }
-  return { rates, lossPercents };
+  // A row that is too short for a rate is drawn, but no higher than the others.
+  const top = maxOf(rates, 0) || Number.POSITIVE_INFINITY;
+  return { rates: rates.map((rate, column) => Math.max(rate, Math.min(top, burstRates[column] ?? 0))), lossPercents };
 }
 
 /**

@@ -20,7 +20,7 @@ import { recountTable, type TableRow } from './recount-table.js';
 type Truth = Recount & { readonly endMs: number };
 
 const barsMax = 40;
-const headings = ['answers', 'answers/s', 'median wait', 'longest pause', 'lost'] as const;
+const headings = ['answers', 'answers/s', 'median wait', 'longest pause', 'msgs lost'] as const;
 
 const notes: Readings<Truth> = {
   'plots: given up': [/answers a second {2}([\d,]+) given up/, ({ requests }) => countText(givenUp(requests).length)],
@@ -131,7 +131,7 @@ function cellTexts(row: TableRow, isExact: boolean): Record<(typeof headings)[nu
     'answers/s': rateOrCountText(row, isExact),
     'median wait': medianWaitMs === undefined ? '–' : durationText(medianWaitMs),
     'longest pause': isExact ? pauseText(row) : 'unknown',
-    lost: lossText(row),
+    'msgs lost': lossText(row),
   };
 }
 

@@ -35,6 +35,8 @@ export function recountTable(raw: readonly TraceRecord[], recount: Recount, endM
     const own = busy.filter(({ fromMs, toMs }) => fromMs < row.toMs && toMs > row.fromMs);
     const busyMs = Math.min(row.toMs, own.at(-1)?.toMs ?? 0) - Math.max(row.fromMs, own[0]?.fromMs ?? 0);
     const waits = recount.waits.filter(({ atMs }) => isInRow(atMs));
+    const meanWaitMs = waits.reduce((sum, { waitMs }) => sum + waitMs, 0) / Math.max(1, waits.length);
+    const isShort = answerCount >= 10 && busyMs < Math.min(2_000, Math.max(10, 2 * meanWaitMs));
     const pause = pauses
       .map(({ fromMs, toMs }) => ({ fromMs: Math.max(fromMs, row.fromMs), toMs: Math.min(toMs, row.toMs) }))
       .filter((span) => lengthMs(span) > 0)
@@ -47,7 +49,7 @@ export function recountTable(raw: readonly TraceRecord[], recount: Recount, endM
       fromMs: row.fromMs,
       answerCount,
       lacksAnswers: false,
-      answersPerSecond: busyMs > 0 ? (1_000 * answerCount) / busyMs : undefined,
+      answersPerSecond: busyMs > 0 && !isShort ? (1_000 * answerCount) / busyMs : undefined,
       medianWaitMs: percentile(
         waits.map(({ waitMs }) => waitMs),
         0.5,

@@ -170,6 +170,31 @@ test.each([
   expect(cellsOf(madeRun(start, steady(1_000, 1_000 + 10 * count, 10)), ['answers/s'])[1]).toEqual([text]);
 });
 
+describe('a row that is too short for a rate', () => {
+  const burst = (waitMs: number, busyMs: number): readonly TraceRecord[] =>
+    Array.from({ length: 32 }, (_, index) => 1_000 + ((index + 1) * busyMs) / 32).flatMap((atMs) =>
+      request(atMs - waitMs, atMs),
+    );
+
+  test.each([
+    [19, 7, '32 in all'],
+    [2, 7, '32 in all'],
+    [380, 140, '32 in all'],
+    [19, 40, '800'],
+  ])('32 answers after %i ms each, within %i ms, read "%s"', (waitMs, busyMs, text) => {
+    const series = madeRun(request(0, 100), [kill(1_000, 0)], burst(waitMs, busyMs));
+    expect(cellsOf(series, ['answers/s']).at(-1)).toEqual([text]);
+  });
+
+  test('does not scale the plot', () => {
+    const topWith = (records: readonly TraceRecord[]) => {
+      const series = madeRun(request(0, 100), steady(100, 980, 10), [kill(1_000, 0)], records);
+      return chartsAt(series, 1_100).plots[0].scale[0]?.text;
+    };
+    expect(topWith(burst(19, 7))).toBe(topWith([]));
+  });
+});
+
 test('a long run with many faults takes bounded memory, loses no answer, and leaves its forks alone', () => {
   const series = madeRun();
   const forks: [Series, unknown][] = [];
@@ -240,7 +265,7 @@ function requestsIn(steps: readonly StepRecord[], isBroadcast: boolean): readonl
 
 type Change = { readonly atMs: number; readonly kind: 'fault' | 'repair' | 'setting' };
 
-const figureHeadings = ['answers', 'answers/s', 'median wait', 'longest pause', 'lost'] as const;
+const figureHeadings = ['answers', 'answers/s', 'median wait', 'longest pause', 'msgs lost'] as const;
 
 function changesIn(records: readonly TraceRecord[]): readonly Change[] {
   const changes: Change[] = [];
@@ -292,6 +317,8 @@ function recount(records: readonly TraceRecord[], isBroadcast: boolean): string[
       }))
       .filter(({ ms }) => ms > 0)
       .sort((a, b) => b.ms - a.ms);
+    const isShort =
+      count >= 10 && busyMs < Math.min(2_000, Math.max(10, (2 * waits.reduce((sum, ms) => sum + ms, 0)) / count));
     const rate = busyMs > 0 ? formatRate((1_000 * count) / busyMs) : '–';
     const shownMs = pause?.lasts && pause.ms >= 1_000 ? pause.ms - (pause.ms % 1_000) : pause?.ms;
     const own = records.filter((each) => rowAt(each.atMs) === index);
@@ -299,7 +326,7 @@ function recount(records: readonly TraceRecord[], isBroadcast: boolean): string[
     const arrived = own.filter((each) => each.kind === 'step' && each.cause && each.cause.from !== each.node).length;
     return [
       count.toLocaleString('en'),
-      count > 0 && count < 10 ? `${count} in all` : rate,
+      isShort || (count > 0 && count < 10) ? `${count.toLocaleString('en')} in all` : rate,
       median === undefined ? '–' : formatDuration(median),
       shownMs === undefined ? '–' : formatDuration(shownMs) + (pause?.lasts ? ' so far' : ''),
       lost + arrived === 0 ? '–' : `${Math.round((100 * lost) / (lost + arrived))} %`,
@@ -362,7 +389,7 @@ test('duplicates do not hide the loss', async () => {
     [10_000, { type: 'faults', rules: [rule], groups: [] }],
   ] as const;
   const series = seriesOf(await recordsOf('replicas', { untilMs: 60_000, requests }));
-  expect(cellsOf(series, ['lost']).at(-1)?.[0]).toMatch(/^(?:1[7-9]|2[0-3]) %$/);
+  expect(cellsOf(series, ['msgs lost']).at(-1)?.[0]).toMatch(/^(?:1[7-9]|2[0-3]) %$/);
 });
 
 describe('below the trace level steps', () => {
@@ -381,7 +408,7 @@ describe('below the trace level steps', () => {
       .flatMap(({ latencies }) => latencies.flatMap(({ us, count }) => Array<number>(count).fill(us / 1_000)))
       .sort((a, b) => a - b);
     const series = seriesOf(records);
-    expect(cellsOf(series, ['change', 'answers', 'median wait', 'longest pause', 'lost']).at(-1)).toEqual([
+    expect(cellsOf(series, ['change', 'answers', 'median wait', 'longest pause', 'msgs lost']).at(-1)).toEqual([
       'loss 20%',
       `${waits.length}+`,
       formatDuration(waits[Math.ceil(waits.length / 2) - 1] ?? 0),
