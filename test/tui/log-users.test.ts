@@ -93,7 +93,9 @@ async function checkLog(records: readonly TraceRecord[], seen: Set<string>): Pro
   for (const record of records) all.fold(record);
   const told = new Set(all.lines.filter(({ text }) => text.startsWith('resends ')).map(({ event }) => event));
   expect(resendEvents.filter((event) => !told.has(event))).toEqual([]);
-  if (losses.length === 0) expect(told.size).toBe(0);
+  // Only a client asks again without a loss.
+  if (losses.length === 0)
+    expect(all.lines.filter(({ isResend, text }) => isResend && !text.startsWith('resends its request'))).toEqual([]);
   if (resendEvents.length > 0) seen.add('resent');
 
   for (const text of [`${label(loss?.from ?? (0 as NodeId))}'s|is killed`, 'accepts !1.', 'resends']) {

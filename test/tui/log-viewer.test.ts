@@ -121,7 +121,7 @@ describe('lost messages', () => {
     const log = readLog(await run(lose({ types: ['client-reply'] }), propose('put a 1'), 2_000));
     await log.press('2');
     expect(textsOf(log, 'is lost')[0]).toMatch(/^r0's answer \(for "put a 1"\) to c3 is lost/);
-    expect(textsOf(log, 'resends')[0]).toMatch(/^c3 resends its request \("put a 1"\) to r/);
+    expect(textsOf(log, 'resends')).toContainEqual(expect.stringMatching(/^c3 resends its request \("put a 1"\) to r/));
   });
 
   test('many values on one link share a line, and a filter or a search brings each back', async () => {

@@ -1,4 +1,4 @@
-/** Finds out which message was lost. The record of a loss has only its key. */
+/** Finds out which message was lost, duplicated, delayed or held. The record of such a fault has only its key. */
 import { keepNewest } from '../../collections/update.js';
 import { heldMessagesMax } from '../../faults/held-messages.js';
 import type { NodeId } from '../../paxos/ballot.js';
@@ -14,13 +14,13 @@ export type DroppedMessage = {
   readonly key: MessageKey;
   /** Null if it was sent too long ago, or if the sender's record is late. */
   readonly sent: Sent | null;
-  /** Whether the user could see it waiting, in a pause or held by a rule. */
+  /** Whether the user could see it waiting, in a pause or held by a rule, and so may have done this by hand. */
   readonly wasInSight: boolean;
   /** Whether it is known to be a heartbeat or an acknowledgement, or its receiver is down. */
   readonly isRoutine: boolean;
 };
 
-/** A lost message is looked up in this many steps. */
+/** A message is looked up in this many steps. */
 const sendingStepsMax = 200;
 /** A paused node loses its messages only when it resumes, so theirs are kept longer. */
 const backlogStepsMax = 1_000;
@@ -58,22 +58,19 @@ export class DroppedMessages {
     return this.#downNodes.has(node);
   }
 
-  /** Takes the next record. Returns the message if the record reports a loss. */
+  /** Takes the next record. Returns the message if the record reports a fault in its delivery. */
   fold(record: TraceRecord): DroppedMessage | null {
     if (record.kind === 'pause') this.#isPaused = record.change !== 'resumed';
     if (record.kind === 'process') this.#foldProcess(record);
     if (record.kind === 'step' && hasEffect(record, 'send')) this.#remember(record);
     if (record.kind !== 'fate') return null;
     const key = record.message;
-    if (record.fate === 'held') {
-      this.#held.set(messageKeyText(key), this.#held.get(messageKeyText(key)) ?? this.#sentMessage(record));
-      keepNewest(this.#held, heldMessagesMax);
-    }
-    if (record.fate !== 'lost') return null;
-    const held = this.#held.get(messageKeyText(key));
-    const sent = held === undefined ? this.#sentMessage(record) : held;
+    const held = this.#held.size === 0 ? undefined : this.#held.get(messageKeyText(key));
+    const sent = held ?? this.#sentMessage(record);
+    if (record.fate === 'held') keepNewest(this.#held.set(messageKeyText(key), sent), heldMessagesMax);
     const isRoutine = sent === null ? this.#isLeftOutOfBacklog(record) : isRoutineMessage(sent.message);
-    const wasInSight = held !== undefined || (this.#isPaused && (sent === null || !isRoutine));
+    const mayBeByHand = record.fate === 'lost' || record.fate === 'duplicated';
+    const wasInSight = held !== undefined || (mayBeByHand && this.#isPaused && (sent === null || !isRoutine));
     return { key, sent, wasInSight, isRoutine: isRoutine || this.isDown(record.node) };
   }
 

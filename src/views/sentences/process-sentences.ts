@@ -6,7 +6,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
-import type { DeliveryFaultRecord, ProcessEvent, ProcessRecord, ActivityCountsRecord } from '../../schema/trace.js';
+import type { ProcessEvent, ProcessRecord, ActivityCountsRecord } from '../../schema/trace.js';
 import { ruleTypeName } from '../words/message-words.js';
 import { breaksPaxos, crashedText, nodeFaultText, paceNoteOf } from '../../faults/grammar/node-fault-kinds.js';
 import { debug, fault, info, type Sentence, warning, standingAlone } from './sentence.js';
@@ -81,22 +81,6 @@ export const restartSentence = (incarnation: number, hasDisk = true): Sentence =
 
 export const recoveredSentence = (held: string): Sentence =>
   info(held === '' ? 'finds nothing on its disk' : `finds on its disk ${held}`);
-
-/**
- * Describes a delayed, held or duplicated message. The record does not contain the message, so the sentence names
- * only its sender. The message pane shows the content.
- */
-export function deliveryFaultSentence(record: DeliveryFaultRecord, label: (node: NodeId) => string): Sentence {
-  const { fate, delayMs, message } = record;
-  const from = label(message.from);
-  if (fate === 'delayed') return debug(`receives a message from ${from}, delayed by ${delayMs} ms`);
-  if (fate === 'held')
-    return debug(`does not get a message from ${from} yet: the message is held back until you release it`);
-  // Neither copy need have arrived yet.
-  const opening = `a message from ${from} to `;
-  const receiver = { at: opening.length, label: label(record.node), sending: `${message.incarnation}.${message.step}` };
-  return { ...standingAlone(debug(`${opening}${receiver.label} is duplicated`)), receiver };
-}
 
 /** Like `faultsSentence`, but says once what happens both from and to a node. */
 export function shortFaultsSentence(settings: FaultSettings, label: (node: NodeId) => string, pace: PaceName): string {

@@ -18,7 +18,8 @@ type Expected = { readonly type: MessageType; readonly to: NodeId; readonly cont
 const expectedMax = 64;
 
 /** A client that gets no answer may ask another node. */
-const isRequest = (type: MessageType): boolean => type === 'client-request' || type === 'read' || type === 'submit';
+export const isRequest = (type: MessageType): boolean =>
+  type === 'client-request' || type === 'read' || type === 'submit';
 
 const nobody: readonly NodeId[] = [];
 

@@ -71,7 +71,7 @@ test("a node's log has one marked line for each fault, and nothing else of other
   );
   expect(
     shown(records, '', r1)
-      .filter(({ node }) => node !== r1)
+      .filter(({ node, isResend }) => node !== r1 && !isResend)
       .map(textOf),
   ).toEqual([
     'r0 is killed (SIGKILL)',
