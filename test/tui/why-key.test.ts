@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import { certificatePage } from '../../src/tui/screens/pages/certificate-page.js';
 import { nodeNamed } from '../../src/tui/state/facts.js';
-import { headline, press } from './scene.js';
+import { headline, pageRows, press } from './scene.js';
+import { openDashboard } from './simulated-dashboard.js';
 import { command, openUser } from './screen-checker/user.js';
 
 async function open(target: string) {
@@ -75,4 +76,30 @@ test('a selected slot comes first', async () => {
   const { selectedSlot } = user.store.facts;
   expect(selectedSlot).toBeLessThan(user.namedSlot());
   expect(user.why(user.leader).slot).toBe(selectedSlot);
+});
+
+test('a new leader that had to propose the chosen value again is named, with the ballot of its votes', async () => {
+  const { store, type, pass } = await openDashboard('replicas');
+  await pass(20_000);
+  await type(':', ...'pause at accepted', 'enter', 'p', ...'put Z 1', 'enter');
+  await pass(2_000);
+  await type(':', ...'kill r0', 'enter', 'Z');
+  await pass(30_000);
+  await type('4', 'y');
+  const text = certificatePage(store.state, store.facts, 0).lines.join(' ').replace(/ +/g, ' ');
+  expect(text).toContain('had accepted it in ballot 1.r0');
+  expect(text).toMatch(
+    /(r[12]) had to propose the value again in ballot 2\.\1, .* by counting a quorum of votes in ballot 2\.\1 /,
+  );
+});
+
+test('a page says that it goes on, however long its title is', () => {
+  const lines = Array.from({ length: 40 }, () => 'a line');
+  for (let width = 30; width < 80; width++) {
+    const rows = pageRows({ title: 'x'.repeat(width), rows: [], lines }, 80, 24);
+    expect(
+      rows.filter((row) => row.includes('1 to 22 of 40, PgUp PgDn')),
+      `${width}`,
+    ).toHaveLength(1);
+  }
 });

@@ -1,12 +1,13 @@
 /**
  * Turns a certificate (the evidence of why a value was chosen) into plain sentences for the terminal and the dashboard.
  */
+import { getOrAdd } from '../../collections/update.js';
 import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '../../paxos/ballot.js';
 import { ballotFormatterOf, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
-import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
+import type { ClientSubmission, LearnedDecision, ReceivedPromise, Vote } from './decree-events.js';
 import { compactValue } from '../verdict/remembered-values.js';
 import { protocolChecksOf } from '../../protocols/checkers.js';
 
@@ -252,7 +253,7 @@ function promiseReportsText(promises: readonly ReceivedPromise[], certificateNam
 }
 
 function learnedDecisionSentences(
-  { knowers, votes, quorum }: Certificate,
+  { knowers, votes, quorum, proposal }: Certificate,
   certificateNames: CertificateNames,
 ): readonly string[] {
   if (knowers.length === 0)
@@ -265,14 +266,28 @@ function learnedDecisionSentences(
     told: votes.length < quorum.phase2 ? 'took the value from another node' : 'learned the value from another node',
     recovered: 'found the decision on disk after a restart',
   } as const;
-  return (['counted', 'told', 'recovered'] as const).flatMap((way) => {
-    const those = knowers.filter((informedNode) => informedNode.how === way);
-    const [first] = those;
+  const { ballotText, nodeLabel, time } = certificateNames;
+  const byWay = new Map<string, LearnedDecision[]>();
+  for (const way of ['counted', 'told', 'recovered'] as const) {
+    for (const knower of knowers.filter((each) => each.how === way)) {
+      const { ballot } = knower.proposal;
+      const isOther = way === 'counted' && compareBallots(ballot, proposal.ballot) !== 0;
+      getOrAdd(byWay, `${how[way]}${isOther ? ` in ballot ${ballotText(ballot)}` : ''}`, () => []).push(knower);
+    }
+  }
+  const learned = [...byWay].flatMap(([words, [first, ...others]]) => {
     if (first === undefined) return [];
-    const names = formatList(those.map(({ node }) => certificateNames.nodeLabel(node)));
-    const who = those.length === 1 ? '' : `. ${certificateNames.nodeLabel(first.node)} was the first,`;
-    return [`${names} ${how[way]}${who} at ${certificateNames.time(first.atMs)}.`];
+    const names = formatList([first, ...others].map(({ node }) => nodeLabel(node)));
+    const who = others.length === 0 ? '' : `. ${nodeLabel(first.node)} was the first,`;
+    return [`${names} ${words}${who} at ${time(first.atMs)}.`];
   });
+  const later = knowers.find(
+    (each) => each.how === 'counted' && compareBallots(each.proposal.ballot, proposal.ballot) > 0,
+  );
+  if (later === undefined || votes.length < quorum.phase2) return learned;
+  const { ballot } = later.proposal;
+  const again = `${nodeLabel(ballot.node)} had to propose the value again in ballot ${ballotText(ballot)}`;
+  return [`${again}, because a later ballot must keep a chosen value.`, ...learned];
 }
 
 export const secondsText = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;

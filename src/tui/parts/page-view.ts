@@ -1,10 +1,12 @@
 /** Paints a page: a title, and rows with a name and a text. The rows scroll if there are too many. */
 import { listPaneRows } from './list-pane.js';
 import { type Page, type PageRow, pageRow } from '../state/state.js';
-import { accent, bold, type Glyphs, plainPaint } from '../terminal/look.js';
-import { alignLeft, truncate, wrapText } from '../terminal/width.js';
+import { accent, bold, dim, type Glyphs, plainPaint } from '../terminal/look.js';
+import { alignLeft, alignRight, truncate, widthOf, wrapText } from '../terminal/width.js';
 
 const nameColumnWidth = 15;
+/** The brackets, lines and spaces around a title and the text at its right. */
+const titleMarksWidth = 6;
 
 /** The room for a page. If `isFramed`, its title is the upper edge of a frame, and so two columns wider. */
 export type PageSize = { readonly columns: number; readonly rows: number; readonly isFramed?: boolean };
@@ -38,22 +40,25 @@ type ScrollingRows = {
   readonly keys?: string;
 };
 
-/** Shows the lines from `offset` on, as many as fit. The title says which lines these are. */
+/** Shows the lines from `offset` on, as many as fit. The title says which lines these are, or if it is too long, the row below it. */
 export function paintScrollingRows(
   { title, head, lines, offset, keys = '' }: ScrollingRows,
   { columns, rows, isFramed = false }: PageSize,
   glyphs: Glyphs,
 ): readonly string[] {
-  const headRows = head === undefined ? [''] : [` ${head}`, ''];
-  const room = Math.max(1, rows - 1 - headRows.length);
+  const headRows = head === undefined ? [] : [` ${head}`];
+  const room = Math.max(1, rows - 2 - headRows.length);
   const start = Math.max(0, Math.min(offset, lines.length - room));
   const shown = lines.slice(start, start + room);
+  const countText =
+    lines.length > shown.length ? `${start + 1} to ${start + shown.length} of ${lines.length}${keys}` : '';
+  const isCrowdedOut = countText !== '' && widthOf(title) + countText.length + titleMarksWidth > columns;
   return listPaneRows({
     name: title,
     tabs: isFramed ? [{ key: '', name: title, isShown: true }] : undefined,
     isFocused: true,
-    countText: lines.length > shown.length ? `${start + 1} to ${start + shown.length} of ${lines.length}${keys}` : '',
-    headRows,
+    countText,
+    headRows: [...headRows, isCrowdedOut ? dim(alignRight(`${countText} `, columns)) : ''],
     lines: shown.map((line) => ` ${line}`),
     width: columns,
     rows,
