@@ -13,7 +13,7 @@ async function textAt(preset: string, atMs: number, act: Parameters<typeof feedA
 }
 
 test('replicas say for whom they wait at the start', async () => {
-  expect(await textAt('replicas', 300)).toMatch(/r0 +member +waits for r1, r2/);
+  expect(await textAt('replicas', 300)).toMatch(/r0 +follower +waits for r1, r2/);
 });
 
 test('followers of a dead leader do not catch up, and hold an election', { tags: 'slow' }, async () => {
@@ -21,7 +21,7 @@ test('followers of a dead leader do not catch up, and hold an election', { tags:
   const texts = [];
   for (let atMs = 12_000; atMs < 30_000; atMs += 1_000) texts.push(await textAt('replicas', atMs, kill, 200));
   const leaderless = texts.filter((text) => /(?:^|·) no leader/m.test(text));
-  for (const text of leaderless) expect(text).not.toMatch(/member +catching up/);
+  for (const text of leaderless) expect(text).not.toMatch(/follower +catching up/);
   expect(leaderless.at(-1)).toMatch(/hears? no leader|wants to lead|asks? for promises|promises? \d|\d of 2 promises/);
 });
 
@@ -53,8 +53,8 @@ test('the cells that the web page shows keep the request of a client out of the 
 
 test.each([
   ['replicas', 11_600, /c3 +client +up +1 pending, last answer "ok, 3 characters"$/m],
-  ['reconfigure', 90_000, /c6 +client +up +last answer "members 0, 1, 3 from slot \d+ on"$/m],
-  ['skip-slot', 3_300, /r0 +member +will crash +1\.r0/],
+  ['reconfigure', 90_000, /c6 +client +up +answer "members 0, 1, 3 from slot \d+ on"$/m],
+  ['skip-slot', 3_300, /r0 +candidate +up will crash +1\.r0/],
 ])('at 80 columns, the table of %s shows whole answers and faults', { tags: 'slow' }, async (preset, atMs, row) => {
   expect(await textAt(preset, atMs)).toMatch(row);
 });

@@ -37,7 +37,7 @@ test.each<[Effect, StepEvent]>([
     persist({ type: 'log-decided', first: decree, proposals: [proposal, proposal] }),
     { type: 'saved-decisions', decree: null, end: afterNext },
   ],
-  [persist({ type: 'log-known', decided: next }), { type: 'saved-decisions', decree: null, end: next }],
+  [persist({ type: 'log-known', decided: next }), { type: 'saved-decisions', decree: null, end: next, isWhole: true }],
   [persist({ type: 'log-members', configurations: [] }), { type: 'saved-members', configurations: [] }],
   [persist(snapshot), { type: 'saved-snapshot', end: decree }],
   [persist({ type: 'checkpoint', records: [promise] }), { type: 'checkpoint', records: [promise] }],

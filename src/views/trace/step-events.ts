@@ -17,8 +17,8 @@ export type DiskEvent = Readonly<
   | { type: 'promised'; decree: Decree | null; ballot: Ballot }
   /** The node accepted `values[i]` for slot `first + i`. Accepting a ballot implies promising it. */
   | ({ type: 'accepted'; ballot: Ballot; first: Slot; values: readonly string[] } & DecreeOrSlots)
-  /** The node saved one or more decisions. The highest is for slot `end - 1`. */
-  | ({ type: 'saved-decisions'; end: Slot } & DecreeOrSlots)
+  /** The node saved one or more decisions. The highest is for slot `end - 1`. With `isWhole`, it has all below it. */
+  | ({ type: 'saved-decisions'; end: Slot; isWhole?: true } & DecreeOrSlots)
   | { type: 'saved-members'; configurations: readonly MemberConfiguration[] }
   /** The disk holds a snapshot of the slots below `end`. */
   | { type: 'saved-snapshot'; end: Slot }
@@ -88,7 +88,7 @@ function readRecord(record: PersistRecord): DiskEvent {
     case 'log-decided':
       return { type: 'saved-decisions', decree: null, end: decreeNumber(record.first + record.proposals.length) };
     case 'log-known':
-      return { type: 'saved-decisions', decree: null, end: record.decided };
+      return { type: 'saved-decisions', decree: null, end: record.decided, isWhole: true };
     case 'log-members':
       return { type: 'saved-members', configurations: record.configurations };
     case 'log-snapshot':

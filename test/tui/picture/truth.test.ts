@@ -13,13 +13,16 @@ import { whyDecided } from '../../../src/timeline/why-decided.js';
 import { networkOf, type ShownMessage } from '../../../src/tui/picture/network.js';
 import type { Card, CardRow, Picture } from '../../../src/tui/picture/model.js';
 import { pictureOf } from '../../../src/protocols/pictures.js';
-import { nodesOf } from '../../../src/tui/state/facts.js';
+import { protocolScreenOf } from '../../../src/protocols/screens.js';
+import { commandsOf, noOp } from '../../../src/paxos/encoding/command.js';
+import { decidedBatchAt } from '../../../src/views/trace/slots.js';
+import { nodesOf, type RunFacts } from '../../../src/tui/state/facts.js';
 import { Activity } from '../../../src/views/trace/activity.js';
 import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
 import { ballotText } from '../../../src/views/cluster/node-cells.js';
-import { isAlive } from '../../../src/views/trace/node-view.js';
+import { isAlive, type NodeView } from '../../../src/views/trace/node-view.js';
 import { messageKeyText } from '../../../src/views/trace/step.js';
-import { wholeBatchWords } from '../../../src/views/words/log-words.js';
+import { shortOperation, wholeBatchWords } from '../../../src/views/words/log-words.js';
 import { isRoutineMessage, messageName } from '../../../src/views/words/message-words.js';
 import { isFuzzing, testSeeds } from '../../seeds.js';
 import { feedOf } from '../scene.js';
@@ -72,10 +75,7 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
     if (node.roles.includes('acceptor') || node.roles.includes('replica'))
       check('promised', rowText(card, 'promised') === decreeCells.promised[1](node, facts), card);
     if (facts.cluster.protocol !== 'decrees') {
-      // The card of a replica that is no member says that first.
-      const isOutside = card.standing?.text === 'removed' || card.standing?.text === 'joining';
-      const isTrue = isOutside ? card.isLeader || !node.isLeader : (card.standing?.text === 'LEADER') === node.isLeader;
-      check('leader', isTrue, card);
+      compareWithRow(node, card, facts, check);
       continue;
     }
     const [ballot, value] = decreeCells.accepted[1](node, facts).split(' = ');
@@ -84,6 +84,32 @@ function compareWithTable({ facts, picture }: Drawn, check: Check): void {
     check('decided', rowText(card, 'decided') === decided, card);
     if (decided !== '') check('brief', card.brief.text === decided, card);
   }
+}
+
+/** The role, state and decided slots of a node of a log or a broadcast. */
+function compareWithRow(node: NodeView, card: Card, facts: RunFacts, check: Check): void {
+  const columns = protocolScreenOf(facts).columns(160);
+  const cell = (title: string): string => columns.find((each) => each.title === title)?.text(node, facts, 40) ?? '';
+  const [role, state, decided] = [cell('role'), cell('state'), cell('decided')];
+  const about = { card, role, state, decided };
+  const standing = card.standing?.text.toLowerCase();
+  if (card.presence === 'dead') {
+    check('dead', state === card.trouble?.text && [node.roles[0], 'joining', 'removed'].includes(role), about);
+  } else if (card.isStandingRole === true && isAlive(node)) {
+    // A follower's card has its state in place of its role. The table prefers a countdown to "catching up".
+    const isState = standing === 'catching up' || (standing === 'cut off' && state === standing);
+    check(role, standing === role || (isState && ['follower', 'standby'].includes(role)), about);
+    check('leader', (role === 'leader') === node.isLeader || ['joining', 'removed'].includes(role), about);
+  }
+  if (!card.rows.some(({ label }) => label === 'decided')) return;
+  // Beside the log stands `card.decided`.
+  const known = card.decided?.text ?? '';
+  const slot = Number(/\d+$/.exec(card.decided?.decides ?? known)?.[0] ?? -1);
+  const batch = decidedBatchAt(facts.slots, slot);
+  const last = commandsOf(batch ?? '')?.at(-1)?.operation;
+  const words = [last ?? (batch === noOp ? 'no-op' : `slot ${slot}`), `batch of ${commandsOf(batch ?? '')?.length}`];
+  const isRight = slot < 0 ? decided === '' : words.map((each) => shortOperation(each)).includes(decided);
+  check(`${node.roles[0]} decided`, isRight && [known, `slot ${slot}`].includes(rowText(card, 'decided')), about);
 }
 
 function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn, check: Check): void {
@@ -202,6 +228,33 @@ test.each([
   if (!isFuzzing)
     expect([...compared]).toEqual(expect.arrayContaining([...kinds, 'in flight', 'lost', 'drawn once', 'meter']));
 });
+
+test.each([
+  ['replicas', ['r0', 'r1'], ['follower', 'candidate', 'leader', 'dead', 'replica decided']],
+  ['multicast', ['p2', 'a2'], ['standby', 'candidate', 'leader', 'dead', 'proposer decided', 'acceptor decided']],
+])(
+  'the picture of %s agrees with the table while its leader and another node die and return',
+  async (preset, victims, kinds) => {
+    const { nodes } = feedOf(await recordsOf(preset, { untilMs: 1 })).cluster;
+    const requests = victims.flatMap((victim, index) => {
+      const { node } = [...nodes.values()].find((each) => each.label === victim) ?? expect.fail('no node');
+      const atMs = 12_000 + 20_000 * index;
+      return [
+        [atMs, { type: 'kill', node }],
+        [atMs + 16_000, { type: 'restart', node, wipe: false }],
+      ] as const;
+    });
+    const feed = feedOf(await recordsOf(preset, { untilMs: 52_000, requests }));
+    const compared = new Set<string>();
+    const check: Check = (kind, holds, about) => {
+      compared.add(kind);
+      if (!holds) expect.fail(`${kind}: ${JSON.stringify(about)}`);
+    };
+    for (let atMs = 11_001; atMs < 52_000; atMs += 500)
+      compareWithTable(drawnAt(feed, feed.timeline.eventAtTime(atMs)), check);
+    expect([...compared]).toEqual(expect.arrayContaining(kinds));
+  },
+);
 
 test('the picture of a shipped scenario agrees with table, checker and messages after each command', () => {
   const compared = new Set<string>();

@@ -26,12 +26,8 @@ export function nodeRowFigures(frame: Frame): readonly Figure[] {
     const own = steps.filter((step) => step.node === node);
     const sinceBoot = own.slice(own.findLastIndex(({ input }) => input.type === 'boot'));
     const { source, decided } = row;
-    const role = {
-      kind: nodeRowKinds.role,
-      shown: row.role,
-      expected: node === leader ? 'leader' : roleOf(node, configuration, sinceBoot),
-      source,
-    };
+    const roles = node === leader ? ['leader'] : rolesOf(node, configuration, sinceBoot, isDead(node, sorted));
+    const role = { ...rule(nodeRowKinds.role, row.role, roles.includes(row.role), roles.join(' or ')), source };
     if (configuration.log === undefined) {
       const value = decisionOf(sinceBoot, newestDecreeIn(sorted));
       const isRight = decided.endsWith('…') ? value.startsWith(decided.slice(0, -1)) : decided === value;
@@ -55,17 +51,41 @@ function tableRowsIn(pane: readonly string[]): ReadonlyMap<string, Row> {
       cell.exec(sliceColumns(source, titles.indexOf(title)))?.[0] ?? '';
     const label = under('node', /^[a-z]\d+/);
     if (label === '') break;
-    rows.set(label, { source, role: under('role', /^\S+/), decided: under('decided', /^\S.*?(?:…|(?= {2}| ?│))/) });
+    rows.set(label, {
+      source,
+      role: under('role', /^old leader|^\S+/),
+      decided: under('decided', /^\S.*?(?:…|(?= {2}| ?│))/),
+    });
   }
   return rows;
 }
 
-function roleOf(node: NodeId, layout: ClusterLayout, sinceBoot: readonly StepRecord[]): string {
+function isDead(node: NodeId, sorted: readonly TraceRecord[]): boolean {
+  const events = sorted.flatMap((record) =>
+    record.kind === 'process' && record.subject === node ? record.event.type : [],
+  );
+  return events.lastIndexOf('exited') > events.lastIndexOf('spawned');
+}
+
+/** The roles that a node may have if it does not lead. */
+function rolesOf(
+  node: NodeId,
+  layout: ClusterLayout,
+  sinceBoot: readonly StepRecord[],
+  isDown: boolean,
+): readonly string[] {
   const role = (['proposer', 'acceptor', 'learner', 'client'] as const).find((each) =>
     layout[`${each}s`].includes(node),
   );
-  if (layout.log !== undefined) return role ?? 'member';
-  return sinceBoot.some(tellsRole) ? `${role}` : `${role}?`;
+  if (layout.log === undefined) return [sinceBoot.some(tellsRole) ? `${role}` : `${role}?`];
+  if (isDown || (role !== undefined && role !== 'proposer')) return [role ?? 'replica'];
+  const has = (type: Effect['type']): boolean =>
+    sinceBoot.some(({ effects }) => effects.some((each) => each.type === type));
+  return [
+    role === undefined ? 'follower' : 'standby',
+    ...(has('scout') ? ['candidate'] : []),
+    ...(has('adopted') ? ['old leader'] : []),
+  ];
 }
 
 function tellsRole({ input, effects }: StepRecord): boolean {

@@ -21,7 +21,7 @@ import {
   decidedSlotsText,
   diedAsLeader,
   leadOf,
-  leadingStanding,
+  slotStanding,
   slotMessageLabel,
   slotsUpTo,
 } from '../../slots/screen/cards.js';
@@ -37,7 +37,12 @@ export const broadcastPicture = (facts: RunFacts): Picture => ({
   labelOf: (message) => slotMessageLabel(message, facts),
 });
 
-const slotsBelow = (end: number | null | undefined): string => (end == null || end === 0 ? '' : slotsUpTo(end - 1));
+/** The slots that an acceptor knows as decided, or the newest of them if it lacks an earlier one. Empty if none. */
+export function acceptorDecidedText({ replica }: NodeView): string {
+  const last = replica?.lastDecidedSlot ?? null;
+  if (last === null) return '';
+  return replica?.decidedBelow === last + 1 ? slotsUpTo(last) : `slot ${last}`;
+}
 
 function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const { ballot, proposal, meter } = leadOf(node, 'value', facts);
@@ -57,7 +62,7 @@ function proposerContent(node: NodeView, facts: RunFacts): CardContent {
   const wait = meter ?? timerRow(node, facts);
   const known = slot === null ? [] : [span(' ✓', 'dim'), decision];
   return {
-    standing: leadingStanding(node, facts) ?? span('standby', 'dim'),
+    standing: slotStanding(node, facts),
     isStandingRole: true,
     tag: ballot,
     decided: slot === null ? null : decision,
@@ -85,8 +90,10 @@ function acceptorContent(node: NodeView, facts: RunFacts): CardContent {
   const promise = ballot === '' ? nothing : withTopic('promise', span(ballot));
   const vote = slot === null ? nothing : withTopic(`slot ${slot}`, span(`slot ${slot}`, 'voted'));
   const voted = textRow('voted', vote);
-  const decided = textRow('decided', span(slotsBelow(node.replica?.decidedBelow), 'good'));
+  const decision = span(acceptorDecidedText(node), 'good');
+  const decided = textRow('decided', decision);
   return {
+    decided: decision.text === '' ? null : decision,
     rows: [inEdge('upper', textRow('promised', promise)), voted, minor(decided)],
     summary: voted,
     lines:

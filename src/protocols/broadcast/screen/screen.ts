@@ -33,8 +33,8 @@ import { broadcastCells } from '../view/cells.js';
 import { partitionAround, peerLabelOf } from '../../../tui/parts/fault-examples.js';
 import { courseCheckRows, courseCheckRowsWanted } from '../../../tui/parts/output-checks-pane.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
-import { slotStateText } from '../../slots/screen/state-text.js';
-import { isCutOff } from '../../slots/view/standing.js';
+import { acceptorDecidedText } from './cards.js';
+import { isCutOff, slotRoleOf } from '../../slots/view/standing.js';
 import { requestCountsText } from '../../../views/requests/shown-figures.js';
 
 const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
@@ -46,11 +46,11 @@ const clientOrLearnerColumn: typeof numberColumn = (...column) => ({
 const columns = columnsByScreen(
   [40, 80, 86,   108,   132], [
   [[5,  5,  5,     5,     5], nameColumn],
-  [[9,  9,  9,     9,     9], textColumn('role', leaderOrRole, leaderLook)],
+  [[9, 11, 11,    11,    11], textColumn('role', slotRoleOf, leaderLook)],
   [[9, 12, 12,     0,     0], stateAndFaultColumn(stateText, isCutOff)],
   [[0,  0,  0,    15,    15], stateColumn(stateText)],
   [[0,  0,  0,     0,     8], pidColumn],
-  [[8,  8,  8,     8,     8], textColumn(...broadcastCells.ballot, () => looks.accent)],
+  [[8,  7,  7,     7,     7], textColumn(...broadcastCells.ballot, () => looks.accent)],
   [[9,  9,  9,     9,     9], textColumn(...broadcastCells.promised)],
   [[0, '9+', '9+', 15,  15], lastDecidedColumn(textOfBytes)],
   [[0, 10, 10,    10,    10], clientOrLearnerColumn(...broadcastCells.submitted)],
@@ -66,7 +66,7 @@ export const broadcastScreen: ProtocolScreen = {
   ...plainScreen,
   columns,
   clientColumns: columns,
-  stateText: slotStateText,
+  stateText,
   nodeRows,
   wipeWarning: (node) => (node.roles.includes('acceptor') ? lostVoteWarning : plainScreen.wipeWarning(node)),
   statisticsRowsWanted: courseCheckRowsWanted,
@@ -93,16 +93,11 @@ export const broadcastScreen: ProtocolScreen = {
   },
 };
 
-function leaderOrRole({ isLeader, roles }: NodeView): string {
-  return isLeader ? 'leader' : (roles[0] ?? '');
-}
-
-/** Returns the text of the state column: "up", "crashed", "preparing" (in phase 1), "catching up", and so on. */
+/** Returns the text of the state column: "up", "crashed", "catching up", and so on. */
 function stateText(node: NodeView, facts: RunFacts): string {
   const { processState, replica, roles } = node;
   if (processState !== 'up' || replica === null) return processState;
   if (isCutOff(node, facts)) return 'cut off';
-  if (replica.state === 'scouting') return 'preparing';
   const isBehind = roles.includes('learner') && learnerLag(node, facts) > 0;
   return replica.isCatchingUp && isBehind ? 'catching up' : 'up';
 }
@@ -193,6 +188,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
         ? 'yes: this acceptor is a member of the cluster, so its votes count'
         : 'no: this acceptor restarted with an empty disk and forgot its promises, so its votes do not count';
   const members = configuration?.members.map((member) => nodeLabelIn(facts, member.node)).join(' ') ?? '';
+  const decided = acceptorDecidedText(node);
   return [
     pageRow('disk', replica.diskId ?? 'not reported yet'),
     pageRow('voting', configuration === null ? 'not yet: the cluster is still being formed' : membershipText),
@@ -208,13 +204,11 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
     ),
     pageRow(
       'decided',
-      replica.decidedBelow === null
-        ? 'not reported yet'
-        : `all slots below ${replica.decidedBelow}, as far as this acceptor knows`,
+      decided === '' ? 'nothing, as far as this acceptor knows' : `${decided}, as far as this acceptor knows`,
     ),
     pageRow(
       'empty slots',
-      replica.endSlot === null ? 'not reported yet' : `${replica.endSlot} and later (no votes yet)`,
+      `${1 + Math.max(replica.lastAcceptedSlot ?? -1, replica.lastDecidedSlot ?? -1)} and later (no votes yet)`,
     ),
   ];
 }

@@ -29,7 +29,6 @@ import {
 } from '../../../tui/parts/column.js';
 import {
   lastRequestsOf,
-  lostVoteWarning,
   type NodePageRows,
   type ProtocolScreen,
   submitOperation,
@@ -46,19 +45,18 @@ import { replicasOf } from '../../../paxos/settings/log-settings.js';
 import { appVerbs, operationUsage, namesInOperation, completeOperation, parseChatLine } from '../view/app-usage.js';
 import { currentProposal } from '../../../views/trace/slots.js';
 import type { FaultExample } from '../../../tui/state/faults-in-force.js';
-import { replicaCells, clientProgressCell, logRoleText } from '../view/cells.js';
+import { replicaCells, clientProgressCell } from '../view/cells.js';
 import { storeRows } from './store-rows.js';
 import { slotStateText } from '../../slots/screen/state-text.js';
 import { plainScreen } from '../../../tui/parts/plain-screen.js';
-import { isCatchingUp, isCutOff } from '../../slots/view/standing.js';
+import { isCatchingUp, isCutOff, slotRoleOf } from '../../slots/view/standing.js';
 import { requestCountsText } from '../../../views/requests/shown-figures.js';
 import { readOperation } from '../view/read-operation.js';
 
-const role = textColumn('role', logRoleText, leaderLook);
+const role = textColumn('role', slotRoleOf, leaderLook);
 const state = stateColumn(slotStateText);
 const stateAndFault = stateAndFaultColumn(
-  (node, facts, width) =>
-    slotStateText(node, facts, worstFaultText(node, facts) === undefined || isCutOff(node, facts) ? width : 0),
+  (node, facts, width) => slotStateText(node, facts, worstFaultText(node, facts) === undefined ? width : 0),
   isCutOff,
 );
 
@@ -66,17 +64,17 @@ const stateAndFault = stateAndFaultColumn(
 const columns = columnsByScreen(
   [ 40, 80,   100,   116,   132,   148], [
   [[ 5,  5,     5,     5,     5,     5], nameColumn],
-  [[ 8,  8,     8,     8,     8,     8], role],
+  [[ 9, 11,    11,    11,    11,    11], role],
   [[12, 17,     0,     0,     0,     0], stateAndFault],
   [[ 0,  0,    17,    17,    17,    17], state],
   [[ 0,  0,     0,     0,     8,     8], pidColumn],
-  [[ 0,  8,     8,     8,     8,     8], ballotColumn],
+  [[ 0,  7,     7,     8,     8,     8], ballotColumn],
   [[ 0,  9,     9,     9,     9,     9], promisedBallotColumn],
-  [[ 0,  0,     0,     0,    10,    10], textColumn(...replicaCells.accepted)],
-  [[16, 14,    12,    16,    14,    14], lastDecidedColumn((last, count) => (count > 1 ? `batch of ${count}` : last))],
+  [[ 0,  0,     0,     0,     9,     9], textColumn(...replicaCells.accepted)],
+  [[15, 12,    12,    14,    14,    14], lastDecidedColumn((last, count) => (count > 1 ? `batch of ${count}` : last))],
   [[ 9,  9,     9,     9,     9,     9], numberColumn('executed', executedSlotsText)],
   [[ 5,  5,     5,     5,     5,     5], numberColumn(...replicaCells.lag, () => looks.warn)],
-  [[ 0,  0,    10,    10,    10,    10], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],
+  [[ 0,  0,     9,     9,     9,     9], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],
   [[ 0,  0,     0,    12,    12,    12], textColumn('  history', historyDigestText, () => looks.dim)],
   [[ 0,  0,     0,     0,     0,     8], numberColumn('in', (node) => `${node.receivedMessages}`)],
   [[ 0,  0,     0,     0,     0,     8], numberColumn('out', (node) => `${node.sentMessages}`)],
@@ -87,7 +85,7 @@ const columns = columnsByScreen(
 const clientColumns = columnsByScreen(
   [   40,    80,   100,   132], [
   [[   5,     5,     5,     5], nameColumn],
-  [[   8,     8,     8,     8], role],
+  [[   9,    11,    11,    11], role],
   [[  12,    17,     0,     0], stateAndFault],
   [[   0,     0,    17,    17], state],
   [[   0,     0,     0,     8], pidColumn],
@@ -100,11 +98,6 @@ export const logScreen: ProtocolScreen = {
   clientColumns,
   stateText: slotStateText,
   nodeRows,
-  wipeWarning: (node) =>
-    node.replica !== null
-      ? 'The replica will forget its promises, so it must stop voting. To let it vote again, type ' +
-        `":members remove r${node.node} add r${node.node}".`
-      : lostVoteWarning,
   statisticsRowsWanted: trafficRowsWanted,
   statisticsRows: trafficRows,
   routineMessagesText: 'heartbeats',
@@ -144,13 +137,13 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   if (replica === null) return { roleRows: [pageRow('role', 'client')], stateRows: clientRows(node, facts) };
   const log = logViewOf(facts);
   const stateRows = [...storeRows(replica, facts), pageRow('', ''), ...replicaRows(node, replica, log, facts)];
-  return { roleRows: membershipRows(node, replica, log), stateRows };
+  return { roleRows: [pageRow('role', slotRoleOf(node, facts)), ...membershipRows(node, replica, log)], stateRows };
 }
 
 const membershipTexts = {
-  member: 'member: this replica has the right to vote',
-  joiner: 'joining: this replica copies the log, but its votes do not count yet',
-  removed: 'removed from the cluster: the votes of this replica no longer count',
+  member: 'yes: this replica is a member of the cluster',
+  joiner: 'no: this replica copies the log, but its votes do not count yet',
+  removed: 'no: this replica was removed from the cluster, so its votes do not count',
 } as const;
 
 function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterView): readonly PageRow[] {
@@ -163,7 +156,7 @@ function membershipRows(node: NodeView, replica: ReplicaView, log: LogClusterVie
     following: 'no (this replica is a follower)',
   };
   return [
-    pageRow('role', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
+    pageRow('voting', membershipTexts[membershipStatusOf(node.node, replica.diskId, log)]),
     pageRow('leader', node.processState === 'up' || node.processState === 'paused' ? parts[replica.state] : 'no'),
     pageRow('disk', replica.diskId ?? 'not reported yet'),
   ];

@@ -8,9 +8,10 @@ import {
   logViewOf,
   promisedCell,
 } from '../../../views/cluster/node-cells.js';
-import { type NodeView, isAlive, membershipStatusOf, slotsBehind } from '../../../views/trace/node-view.js';
+import { type NodeView, isAlive, slotsBehind } from '../../../views/trace/node-view.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { plainResult } from '../../../views/words/recorded-words.js';
+import { slotRoleOf } from '../../slots/view/standing.js';
 
 type SlotField = 'lastAcceptedSlot' | 'lastDecidedSlot' | 'lastAppliedSlot' | 'snapshotSlot';
 
@@ -35,14 +36,6 @@ export const logNodeTable: NodeTableContent = {
   clientCells: [clientProgressCell],
   shortText: logCellText,
 };
-
-/** Returns the role in a replicated log: "leader", "member", "joining", "removed" or "client". */
-export function logRoleText(node: NodeView, facts: ShownRun): string {
-  if (node.replica === null) return 'client';
-  const standing = membershipStatusOf(node.node, node.replica.diskId, logViewOf(facts));
-  if (standing === 'joiner') return 'joining';
-  return node.isLeader && standing === 'member' ? 'leader' : standing;
-}
 
 /** Returns how many slots the replica is behind, as text. It is empty if the replica is up to date or down. */
 function lagText(node: NodeView, facts: ShownRun): string {
@@ -97,7 +90,7 @@ function logCellText(node: NodeView, facts: ShownRun): string {
   if (client !== null) return answeredShareText(node, facts);
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
-  const role = logRoleText(node, facts);
+  const role = slotRoleOf(node, facts);
   // Joining and removed replicas show their role instead of the last applied slot.
   if (slot === null || role === 'joining' || role === 'removed') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;

@@ -19,8 +19,8 @@ export const lastDecidedColumn = (batchWords: BatchWords) =>
 
 /** The newest batch that the node knows as decided. If the trace lacks its commands, names its slot. */
 function lastDecidedText({ replica }: NodeView, { slots }: RunFacts, batchWords: BatchWords): string {
-  const slot = Math.max(replica?.lastDecidedSlot ?? -1, (replica?.decidedBelow ?? 0) - 1);
-  if (slot < 0) return '';
+  const slot = replica?.lastDecidedSlot ?? null;
+  if (slot === null) return '';
   const batch = decidedBatchAt(slots, slot);
   if (batch === noOp) return 'no-op';
   const commands = batch === null ? [] : (commandsOf(batch) ?? []);

@@ -2,9 +2,7 @@
 import { type CurrentWait, currentWaits } from '../../../views/cluster/waits.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 import { type RunFacts, nodeLabelIn } from '../../../tui/state/facts.js';
-import { isCatchingUp, isCutOff, isOldLeader } from '../view/standing.js';
-
-const cutOffLeader = 'cut-off leader';
+import { isCatchingUp, isCutOff } from '../view/standing.js';
 
 /** Returns the text of the state column, such as "up" or "catching up". */
 export function slotStateText(node: NodeView, facts: RunFacts, width = 0): string {
@@ -15,9 +13,7 @@ export function slotStateText(node: NodeView, facts: RunFacts, width = 0): strin
     const texts = [`waits for ${awaited.join(', ')}`, `waits for ${awaited.length} more`];
     return texts.find(({ length }) => length < width) ?? 'waiting';
   }
-  if (isCutOff(node, facts)) return isOldLeader(node) && width > cutOffLeader.length ? cutOffLeader : 'cut off';
-  if (isOldLeader(node) && replica.state === 'leading') return 'old leader';
-  if (replica.state === 'scouting') return 'preparing';
+  if (isCutOff(node, facts)) return 'cut off';
   // The countdown of the election timer takes priority over "catching up". `stateColumn` shows the countdown in place
   // of "up".
   return isCatchingUp(node, facts) && electionWaits(node, facts).length === 0 ? 'catching up' : 'up';

@@ -1,9 +1,18 @@
 /** The part that a node of a log or a broadcast plays at the moment, as far as the trace shows it. */
 import { canReach } from '../../../faults/rules.js';
 import type { NodeId } from '../../../paxos/ballot.js';
+import type { Role } from '../../../paxos/layout.js';
 import { logViewOf, type ShownRun } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
-import { currentConfiguration, type NodeView, slotsBehind } from '../../../views/trace/node-view.js';
+import {
+  currentConfiguration,
+  isAlive,
+  membershipStatusOf,
+  type NodeView,
+  slotsBehind,
+} from '../../../views/trace/node-view.js';
+
+type SlotRole = Role | 'leader' | 'candidate' | 'old leader' | 'follower' | 'standby' | 'joining' | 'removed';
 
 type SlotQuorums = { readonly voters: readonly NodeId[]; readonly phase1: number; readonly phase2: number };
 
@@ -38,6 +47,20 @@ export function isCutOff({ node, roles, processState }: NodeView, run: ShownRun)
 
 /** Whether the node has led, and has not heard of a leader since. It may have stepped down by itself. */
 export const isOldLeader = ({ isLeader, replica }: NodeView): boolean => !isLeader && replica?.hasLed === true;
+
+/** The one word for a node's role, in every view. A dead node neither leads nor follows, so it is only its kind. */
+export function slotRoleOf(node: NodeView, run: ShownRun): SlotRole {
+  const [kind = 'client'] = node.roles;
+  if (kind === 'replica') {
+    const membership = membershipStatusOf(node.node, node.replica?.diskId ?? null, logViewOf(run));
+    if (membership !== 'member') return membership === 'joiner' ? 'joining' : 'removed';
+  }
+  if ((kind !== 'replica' && kind !== 'proposer') || !isAlive(node)) return kind;
+  if (node.isLeader) return 'leader';
+  if (node.replica?.state === 'scouting') return 'candidate';
+  if (isOldLeader(node)) return 'old leader';
+  return kind === 'replica' ? 'follower' : 'standby';
+}
 
 /** Whether the replica lacks slots, and is fetching them from a node that answers. */
 export const isCatchingUp = (node: NodeView, run: ShownRun): boolean =>

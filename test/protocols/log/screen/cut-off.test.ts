@@ -20,7 +20,7 @@ test('an isolated leader is called cut off, and catches up only once the partiti
       acts.filter((act) => act.atMs <= atMs),
     );
     const row = screenOf(stateAt(80, 30), feed).find((each) =>
-      new RegExp(` r${leader} +(?:member|leader) `).test(each),
+      new RegExp(` r${leader} +(?:follower|(?:old )?leader) `).test(each),
     );
     const picture = textOf(paintedOf(factsOf(feed), 118, 30));
     return { row, picture, header: headerRows(stateAt(200, 30), factsOf(feed), 2).join('\n') };
@@ -29,12 +29,12 @@ test('an isolated leader is called cut off, and catches up only once the partiti
   expect(early.row).toMatch(/leader +cut off/);
   expect(early.header).toContain(`r${leader} is cut off`);
   const late = await seenAt(69_000);
-  expect(late.row).toMatch(/member +cut-off leader/);
+  expect(late.row).toMatch(/old leader +cut off/);
   expect(late.header).toMatch(new RegExp(`old leader r${leader} (?:is )?cut off`));
   expect(late.picture).toMatch(new RegExp(`r${leader}[ ─┄]+old leader`));
   expect(late.picture).not.toContain('catching up');
   const healed = await seenAt(100_000);
-  expect(healed.row).toMatch(/member +up/);
+  expect(healed.row).toMatch(/follower +up/);
   expect(healed.picture).not.toMatch(/old leader|cut off/);
   expect(healed.header).not.toContain('cut off');
 });

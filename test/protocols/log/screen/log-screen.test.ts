@@ -48,8 +48,8 @@ describe('a screen of a log', () => {
 
   test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
-    expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +members add.* 0\.\.5$/m);
-    expect(text).toMatch(/x r0 +member +killed +1\.r0 +1\.r0 +batch of 4 +0\.\.1$/m);
+    expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +members ad.* 0\.\.5$/m);
+    expect(text).toMatch(/x r0 +replica +killed +1\.r0 +1\.r0 +batch of 4 +0\.\.1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
     expect(text).toMatch(/c4 +client +up +1 request done; last answer "ok"/);
     expect(outcomeText(factsOf(whole))).toMatch(/^DECIDED .* slot 5, r1 leads, membership changes at slot 13/);
@@ -70,19 +70,19 @@ describe('a screen of a log', () => {
     expect(textOf(stateAt(80, 24), feedOf(script.records))).toContain('no leader');
   });
 
-  test('shows preparing and catching up as states', () => {
+  test('shows a candidate as a role, and catching up as a state', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
     script.decides('1.0', 0, batch(1, 'put x 1'), [r0, r1], [r1]);
     const asks = { type: 'send', to: [r0], message: { type: 'catch-up', from: slotOf(0) } } as const;
     script.acts(r2, asks);
-    expect(textOf(stateAt(80, 24), feedOf(script.records))).toMatch(/r2 +member +up/);
+    expect(textOf(stateAt(80, 24), feedOf(script.records))).toMatch(/r2 +follower +up/);
     script.hears(r2, script.acts(r0, { type: 'send', to: [r2], message: { type: 'pre-vote', nonce: 1 } }), asks);
     script.acts(r1, { type: 'scout', ballot: b('2.1'), from: slotOf(1) });
     const text = textOf(stateAt(80, 24), feedOf(script.records));
-    expect(text).toMatch(/r1 +member +preparing/);
-    expect(text).toMatch(/r2 +member +catching up/);
-    expect(textOf(stateAt(80, 24), feedOf(new LogScript().records))).toMatch(/r0 +member +up/);
+    expect(text).toMatch(/r1 +candidate +up/);
+    expect(text).toMatch(/r2 +follower +catching up/);
+    expect(textOf(stateAt(80, 24), feedOf(new LogScript().records))).toMatch(/r0 +follower +up/);
   });
 });
 
