@@ -248,6 +248,15 @@ describe('the row follows its user', () => {
     expect(wiped.row()).toMatch(/^Try 5\/5 First start again/);
   });
 
+  test('a wiped replica is repaired as the row says, unless too few disks are left', async () => {
+    const user = await played('replicas', 'kill r1 (X); key R y; wait');
+    expect(user.row()).toBe('Try 1/8 First type ":members remove r1 add r1": r1 lost its disk.');
+    await obey(user);
+    expect(user.row()).toMatch(/^Try 1\/8 Propose/);
+    await play(user, 'kill r1 (X); key R y; kill r2 (X); key R y; wait');
+    expect(user.row()).toBe('Try 1/8 First start again (S): too few disks are left.');
+  });
+
   test.each([
     [
       'run3',

@@ -107,6 +107,8 @@ const textByKind: { readonly [Kind in Obstacle['kind']]: (obstacle: ObstacleOf<K
 
   'no-replica-reports': () => 'no replica has reported to this dashboard yet',
   'members-unknown': () => 'no replica knows yet which replicas belong to the cluster',
+  'no-cluster': ({ node }) =>
+    `no cluster can form: ${node} lost its disk before another replica knew the members. Start a new run`,
   bootstrap: ({ node, awaited, cutOff }) =>
     `the cluster cannot start until ${node} hears from ${formatList(awaited)}` +
     (cutOff === null ? '' : `, but ${separates(cutOff.barrier)} ${node} from ${formatList(cutOff.nodes)}`),

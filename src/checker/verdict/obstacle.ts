@@ -89,6 +89,8 @@ type DecreeObstacle =
 type LogObstacle =
   | { readonly kind: 'no-replica-reports' }
   | { readonly kind: 'members-unknown' }
+  /** `node` is the first replica. It has lost its disk, and no other knows the members. */
+  | { readonly kind: 'no-cluster'; readonly node: string }
   | { readonly kind: 'bootstrap'; readonly node: string; readonly awaited: Labels; readonly cutOff: CutOff | null }
   | ({ readonly kind: 'too-few-members'; readonly slot: number; readonly answer: 'promise' | 'vote' } & Shortage)
   | ({ readonly kind: 'members-separated'; readonly slot: number } & Separation)

@@ -6,11 +6,11 @@ import { nodeOfMemberId } from '../../paxos/members.js';
 import type { Message } from '../../paxos/message.js';
 import { endFaults, type FirstStep, type TryStart, tryTextWidthMax, typedKeyOf } from '../../tui/state/tries.js';
 import { truncate, widthOf } from '../../tui/terminal/width.js';
+import { type DiskLoss, diskLossOf, repairCommand } from '../../views/cluster/disk-loss.js';
 import { heavyLossRatio, meanLossRatio } from '../../views/cluster/links.js';
 import {
   type ClusterView,
   currentConfiguration,
-  hasLostVote,
   isAlive,
   membershipStatusOf,
   type NodeView,
@@ -101,18 +101,23 @@ const deliveryOf = acceptStep('deliver', 'Enter');
 /** The next step to a cluster that can decide. Light loss and slow disks only delay it. */
 export function stepToUse(now: ClusterView, start: TryStart, wanted: Wanted = {}): FirstStep {
   const nodes = [...now.nodes.values()];
-  const wiped = nodes.find((node) => hasLostVote(node, now));
-  if (wiped !== undefined) return `start again (S): ${wiped.label} lost its disk`;
+  const loss = diskLossOf(now);
+  if (loss !== null && loss.outlook !== 'repairable') return `start again (S): ${diskLossText(loss)}`;
   const { rules = [], groups = [] } = now.faultSettings ?? {};
   const isCut = groups.length > 0 || rules.some((rule) => meanLossRatio(rule) >= heavyLossRatio || rule.isHeld);
   const isImpaired = nodes.some(({ nodeFaults }) => Object.keys(nodeFaults).some((name) => name !== 'slow-disk'));
   if (isCut || isImpaired) return endFaults;
   const paused = nodes.find(({ processState }) => processState === 'paused');
-  return resumeOf(paused) ?? restartOf(lackingNodes(now, start, wanted)[0]) ?? stepToMembers(now);
+  return resumeOf(paused) ?? restartOf(lackingNodes(now, start, wanted)[0]) ?? stepToMembers(now, loss?.nodes[0]);
 }
 
-/** Lets a membership change finish, and undoes one that has removed a replica or enlarged the quorum. */
-function stepToMembers(now: ClusterView): FirstStep {
+function diskLossText({ nodes, outlook }: DiskLoss): string {
+  if (outlook === 'no-cluster') return 'no cluster can form';
+  return outlook === 'too-few' ? 'too few disks are left' : `${nodes[0].label} lost its disk`;
+}
+
+/** Lets a membership change finish, repairs a wiped replica, and undoes a removal or an enlarged quorum. */
+function stepToMembers(now: ClusterView, wiped: NodeView | undefined): FirstStep {
   const members = nodesOf('replica', now);
   if (now.logView === null || members.length === 0) return null;
   const nodes = [...now.nodes.values()];
@@ -122,11 +127,12 @@ function stepToMembers(now: ClusterView): FirstStep {
     pendingConfigurations(now.logView).length > 0;
   const removed = nodes.find((node) => planned.includes(node.node) && !members.includes(node));
   const isHarder = members.length === planned.length && quorumOf(now) > Math.max(quorums.phase1, quorums.phase2);
-  if (!isChanging && removed === undefined && !isHarder) return null;
+  if (!isChanging && wiped === undefined && removed === undefined && !isHarder) return null;
   // A change needs its client, and may need every replica.
   const dead = nodes.find((node) => !isAlive(node));
   if (dead !== undefined) return restartOf(dead);
   if (isChanging || now.isPaused) return stepToAwait('the answer', now);
+  if (wiped !== undefined) return `type ":${repairCommand(wiped)}": ${wiped.label} lost its disk`;
   const change = removed === undefined ? `quorums ${quorums.phase1}+${quorums.phase2}` : `add ${removed.label}`;
   return `type ":members ${change}"`;
 }

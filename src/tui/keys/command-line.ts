@@ -16,6 +16,7 @@ import {
   type State,
   transitionTo,
 } from '../state/state.js';
+import { wipeOutlook } from '../state/lost-disks.js';
 import { killNode, pauseNode, restartNode, resumeNode, stopNode } from './node-keys.js';
 import { typeText } from './edit-keys.js';
 import { parseFileName, typedWords } from './file-name.js';
@@ -341,7 +342,8 @@ function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedComm
   const action = parsed.value;
   const node = nodeOf(facts, action.node);
   if (node === null) return null;
-  if (action.type === 'restart') return parsedCommands(restartNode(node, action.wipe));
+  if (action.type === 'restart')
+    return parsedCommands(restartNode(node, action.wipe, action.wipe ? wipeOutlook(node, facts) : null));
   return parsedCommands({ kill: killNode, stop: stopNode, pause: pauseNode, resume: resumeNode }[action.type](node));
 }
 

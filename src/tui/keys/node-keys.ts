@@ -1,6 +1,8 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
 import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
+import { lostVoteWarning } from '../parts/protocol-screen.js';
+import { wipeOutlook } from '../state/lost-disks.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import {
   askQuestion,
@@ -42,11 +44,11 @@ export const killNode = (node: NodeView): ScreenCommand => ({
   undoableChange: undoableNodeStop(node, 'kill'),
 });
 
-export const restartNode = (node: NodeView, wipe: boolean): ScreenCommand => ({
+export const restartNode = (node: NodeView, wipe: boolean, advice: string | null = null): ScreenCommand => ({
   type: 'request',
   request: { type: 'restart', node: node.node, wipe },
-  // Short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
-  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}.`,
+  // Without advice, short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
+  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}.${advice === null ? '' : ` ${advice}`}`,
 });
 
 export const pauseNode = (node: NodeView, doneText = `${node.label} is paused.`): ScreenCommand => ({
@@ -199,6 +201,8 @@ export function restartOrAsk(state: State, facts: RunFacts, node: NodeView, wipe
   const danger = restartDanger(node, facts, wipe);
   if (!wipe && danger === null) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
-  const warning = danger ?? protocolScreenOf(facts).wipeWarning(node);
+  const outlook = wipeOutlook(node, facts);
+  const warning =
+    danger ?? (outlook === null ? protocolScreenOf(facts).wipeWarning(node) : `${lostVoteWarning} ${outlook}`);
   return transitionTo(askQuestion(state, `Restart ${nodeLabelIn(facts, node.node)} ${how}? ${warning}`, [command]));
 }

@@ -22,7 +22,7 @@ export type ProtocolScreen = {
   /** The node's state, for the small cell that replaces the node's row in a crowded table. */
   stateText(node: NodeView, facts: RunFacts): string;
   nodeRows(node: NodeView, facts: RunFacts): NodePageRows;
-  /** The warning shown before the user wipes this node's disk. */
+  /** The warning shown before the user wipes this node's disk, if `wipeOutlook` has nothing to say. */
   wipeWarning(node: NodeView): string;
 
   /** Preferred height of the statistics, which appear between the node table and the panes. */

@@ -1,32 +1,45 @@
-/** A lost disk is the one fault that H cannot end. This says what helps instead. */
-import { singleDecreeQuorums } from '../../paxos/configuration.js';
-import { type ClusterView, currentConfiguration, hasLostVote, type NodeView } from '../../views/trace/node-view.js';
+/** A lost disk is the one fault that H cannot end. This says what helps instead, before the wipe and after it. */
+import { asSentence } from '../../faults/grammar/fault-command.js';
+import { type DiskLoss, diskLossOf, repairCommand } from '../../views/cluster/disk-loss.js';
+import type { NodeView } from '../../views/trace/node-view.js';
 import { formatList } from '../../views/words/words.js';
-import { nodesOf, type RunFacts } from './facts.js';
+import type { RunFacts } from './facts.js';
 
 /** Returns null if no node has lost its say with its disk. */
 export function lostDiskAdvice(facts: RunFacts): string | null {
-  const { cluster } = facts;
-  const lost = nodesOf(facts).filter((node) => hasLostVote(node, cluster));
-  const [first] = lost;
-  if (first === undefined) return null;
-  const disks = `the ${lost.length === 1 ? 'disk' : 'disks'} of ${formatList(lost.map(({ label }) => label))}`;
-  const fact = `H cannot bring back ${disks}.`;
+  const loss = diskLossOf(facts.cluster);
+  if (loss === null) return null;
+  const { nodes, outlook } = loss;
+  const fact = `H cannot bring back the ${nodes.length === 1 ? 'disk' : 'disks'} of ${labelsOf(loss)}.`;
   if (!facts.mayControl) return fact;
-  const isAttached = facts.kind === 'live' && !facts.ownsProcesses;
-  if (!areEnoughLeft(lost, cluster))
-    return `${fact} ${isAttached ? 'Start a new cluster' : 'Press S to start the run again'}.`;
-  if (!first.roles.includes('replica')) return `${fact} The others suffice${isAttached ? '' : '; S starts again'}.`;
-  return `${fact} Press p, and type: members remove ${first.node} add ${first.node}`;
+  if (outlook === 'repairable') return `${fact} Press p, and type: ${repairCommand(nodes[0])}`;
+  if (outlook === 'tolerated') return `${fact} The others suffice${isAttached(facts) ? '' : '; S starts again'}.`;
+  return `${fact} ${outlook === 'no-cluster' ? 'No cluster can form. ' : ''}${asSentence(newRunAdvice(facts))}`;
 }
 
-function areEnoughLeft(lost: readonly NodeView[], { preset, logView }: ClusterView): boolean {
-  if (preset === null) return false;
-  const left = (ids: readonly number[]): number => ids.filter((id) => !lost.some(({ node }) => node === id)).length;
-  if (logView === null) {
-    const { phase1, phase2 } = singleDecreeQuorums(preset.configuration);
-    return left(preset.configuration.proposers) > 0 && left(preset.configuration.acceptors) >= Math.max(phase1, phase2);
+/** What the cluster would be left with if this node were wiped. Null if there is nothing to do about it. */
+export function wipeOutlook(node: NodeView, facts: RunFacts): string | null {
+  const repair = `type ":${repairCommand(node)}"`;
+  // Counts do not show which disks are those of the members.
+  if (facts.cluster.preset?.trace === 'counters' && node.roles.includes('replica'))
+    return `If a quorum still has its disks, ${repair} to let it vote again.`;
+  const loss = diskLossOf(facts.cluster, node);
+  if (loss === null || !loss.nodes.some((each) => each.node === node.node)) return null;
+  switch (loss.outlook) {
+    case 'repairable':
+      return `To let it vote again, ${repair}.`;
+    case 'tolerated':
+      return null;
+    case 'too-few':
+      return `Without ${labelsOf(loss)}, too few disks are left, and no repair can work. Then ${newRunAdvice(facts)}.`;
+    case 'no-cluster':
+      return `No other replica knows the members yet, so no cluster can form. Then ${newRunAdvice(facts)}.`;
   }
-  const configuration = currentConfiguration(logView);
-  return configuration !== null && left(configuration.members.map(({ node }) => node)) >= configuration.quorums.phase2;
 }
+
+const labelsOf = ({ nodes }: DiskLoss): string => formatList(nodes.map(({ label }) => label));
+
+const isAttached = ({ kind, ownsProcesses }: RunFacts): boolean => kind === 'live' && !ownsProcesses;
+
+const newRunAdvice = (facts: RunFacts): string =>
+  isAttached(facts) ? 'start a new cluster' : 'press S to start the run again';

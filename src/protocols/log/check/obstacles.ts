@@ -16,6 +16,7 @@ import {
   unavailableAmong,
 } from '../../../checker/blocked/obstacles.js';
 import type { ObstacleContext } from '../../../checker/protocol-checks.js';
+import { diskLossOf } from '../../../views/cluster/disk-loss.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import {
   SlotObstacles,
@@ -82,6 +83,8 @@ export class LogObstacles {
   }
 
   #logObstacle(view: ClusterView, clients: readonly NodeId[]): Obstacle | null {
+    const loss = diskLossOf(view);
+    if (loss?.outlook === 'no-cluster') return { kind: 'no-cluster', node: loss.nodes[0].label };
     return (
       this.#bootstrap(view) ??
       this.#missingMembers(view) ??

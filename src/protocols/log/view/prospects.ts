@@ -2,6 +2,7 @@
 import type { NodeId } from '../../../paxos/ballot.js';
 import { commandsOf } from '../../../paxos/encoding/command.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
+import { diskLossOf } from '../../../views/cluster/disk-loss.js';
 import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
@@ -41,13 +42,13 @@ export const logProspects: Prospects = {
 function mayBootstrap(run: DecidingRun, links: Links): boolean {
   const { configurations, settings } = logViewOf(run);
   const [seed, ...others] = settings.members;
+  if (diskLossOf(run.cluster)?.outlook === 'no-cluster') return false;
   // Counts do not show the configurations.
   if (configurations.length > 0 || seed === undefined || run.cluster.preset?.trace === 'counters') return true;
   const own = run.cluster.nodes.get(seed);
   const awaited = own?.replica?.nodesBlockingStart ?? [];
   return (
     links.runs(seed) &&
-    own?.mustAbstain === false &&
     (awaited.length > 0 ? awaited : others).every((node) =>
       links.answers(seed, node, ['bootstrap-probe', 'bootstrap-empty']),
     )

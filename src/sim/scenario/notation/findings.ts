@@ -105,6 +105,8 @@ function fieldsOf(it: Obstacle): Fields {
       return { slot: it.slot, by: barrierTerm(it), learner: it.learner };
     case 'learner-lacks-configuration':
       return { slot: 0, by: barrierTerm(it), learner: it.learner, reaches: it.reaches, needed: it.needed };
+    case 'no-cluster':
+      return { node: it.node };
     case 'all-lost':
     case 'no-winner':
     case 'no-client':

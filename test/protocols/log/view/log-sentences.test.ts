@@ -135,7 +135,8 @@ describe('a replica that restarts', () => {
     const lines = added((script) => script.restarts(r1, [], false), ['warning']);
     expect(lines).toEqual([
       'r1 may have forgotten promises, ' +
-        'so it must not vote. If r1 is a member, remove it and add it back, so that it can vote again',
+        'so it must not vote. If r1 is a member, remove it and add it back, so that it can vote again. ' +
+        'That works only while a quorum has its disks',
     ]);
   });
 });

@@ -1,0 +1,75 @@
+/** What lost disks mean for a cluster. The question before a wipe, the Try row, H and the checker's obstacle ask here. */
+import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import {
+  type ClusterView,
+  currentConfiguration,
+  hasLostVote,
+  type LogClusterView,
+  type NodeView,
+} from '../trace/node-view.js';
+
+export type DiskLoss = {
+  /** The nodes that have lost their say with their disks. */
+  readonly nodes: readonly [NodeView, ...NodeView[]];
+  /**
+   * - 'repairable': a membership change lets each of them vote again
+   * - 'tolerated': they never vote again, and the others suffice
+   * - 'too-few': the others are no quorum
+   * - 'no-cluster': only the first replica could create the cluster, and it no longer may
+   */
+  readonly outlook: 'repairable' | 'tolerated' | 'too-few' | 'no-cluster';
+};
+
+/** Returns null if no node has lost its say. With `wiping`, tells what would be if that node lost its disk too. */
+export function diskLossOf(cluster: ClusterView, wiping?: NodeView): DiskLoss | null {
+  const { logView, nodes } = cluster;
+  const isWiping = ({ node }: NodeView): boolean => node === wiping?.node;
+  const [first, ...others] = [...nodes.values()].filter(
+    (node) => hasLostVote(node, cluster) || (isWiping(node) && hasSay(node, cluster)),
+  );
+  const lost: DiskLoss['nodes'] | null = first === undefined ? null : [first, ...others];
+  // Without a disk, what a node has stored ends with its process.
+  const kept = [...nodes.values()].filter(
+    (node) => !isWiping(node) && (cluster.preset?.storage !== 'memory' || node.exitReason === null),
+  );
+  const left = kept.filter((node) => !lost?.includes(node));
+  if (lost !== null && !isQuorum(left, cluster)) return { nodes: lost, outlook: 'too-few' };
+  const seed = [...nodes.values()].find(
+    ({ node, roles }) => roles.includes('replica') && node === logView?.settings.members[0],
+  );
+  const isSeedWiped = seed !== undefined && (!seed.hasOriginalDisk || isWiping(seed));
+  if (isSeedWiped && !mayKnowMembers(kept, cluster)) return { nodes: [seed], outlook: 'no-cluster' };
+  return lost && { nodes: lost, outlook: lost[0].roles.includes('replica') ? 'repairable' : 'tolerated' };
+}
+
+/** The command that makes a replica a member again, with its new disk. */
+export const repairCommand = ({ label }: NodeView): string => `members remove ${label} add ${label}`;
+
+const membersOf = (log: LogClusterView): readonly number[] =>
+  currentConfiguration(log)?.members.map(({ node }) => node) ?? [];
+
+const hasSay = ({ node, roles }: NodeView, { logView }: ClusterView): boolean =>
+  logView === null ? roles.includes('acceptor') || roles.includes('proposer') : membersOf(logView).includes(node);
+
+function isQuorum(left: readonly NodeView[], { preset, logView }: ClusterView): boolean {
+  if (preset === null) return false;
+  const countOf = (ids: readonly number[]): number => left.filter(({ node }) => ids.includes(node)).length;
+  if (logView === null) {
+    const { proposers, acceptors } = preset.configuration;
+    const { phase1, phase2 } = singleDecreeQuorums(preset.configuration);
+    return countOf(proposers) > 0 && countOf(acceptors) >= Math.max(phase1, phase2);
+  }
+  const { phase1, phase2 } = currentConfiguration(logView)?.quorums ?? logView.settings.quorums;
+  // A leader has its promises, so it needs only votes.
+  return countOf(membersOf(logView)) >= (left.some(({ isLeader }) => isLeader) ? phase2 : Math.max(phase1, phase2));
+}
+
+/** Whether the list of members is on one of these nodes or on its way, or a new one can be made all the same. */
+function mayKnowMembers(kept: readonly NodeView[], { preset, activity }: ClusterView): boolean {
+  // Counts do not show the configurations.
+  if (preset?.trace === 'counters' || preset?.quirks?.includes('founds-twice') === true) return true;
+  return (
+    kept.some(({ replica, promisedBallot }) => replica?.configurationNumber != null || promisedBallot !== null) ||
+    [...(activity?.flights() ?? [])].some(({ message, copies }) => copies > 0 && message.type === 'join-reply')
+  );
+}
