@@ -44,7 +44,7 @@ test.each([
   expect(lostDiskAdvice(store.facts)?.includes(`${repair}`) ?? false).toBe(false);
 });
 
-test('at each moment of the bootstrap, the question knows whether a cluster can form without the disk of r0', async () => {
+test('throughout the bootstrap, the question knows whether a cluster can form without the disk of r0', async () => {
   const outcomes = new Set<boolean>();
   for (let atMs = 1_000; atMs <= 3_400; atMs += 300) {
     const { question, pass, store } = await wipe('replicas', atMs, ['r0']);

@@ -48,7 +48,7 @@ export const restartNode = (node: NodeView, wipe: boolean, advice: string | null
   type: 'request',
   request: { type: 'restart', node: node.node, wipe },
   // Without advice, short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
-  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}.${advice === null ? '' : ` ${advice}`}`,
+  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}. ${advice ?? ''}`.trimEnd(),
 });
 
 export const pauseNode = (node: NodeView, doneText = `${node.label} is paused.`): ScreenCommand => ({
