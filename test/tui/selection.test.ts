@@ -50,16 +50,21 @@ describe('y explains the slot of the selected line, in the list and on its page'
     return overlay?.type === 'certificate' ? overlay.decree : null;
   }
 
-  test.each(['replicas', 'multicast'])('for each line of %s that names one slot', async (name) => {
+  test.each([
+    ['replicas', '30%'],
+    ['multicast', '0%'],
+  ])('for each line of %s with a loss of %s that names one slot', async (name, loss) => {
     const user = await openRun(name, { isWhole: true, isEarly: true });
-    await user.wait(12_000);
+    await user.type('L', loss);
+    await user.wait(loss === '0%' ? 12_000 : 40_000);
     await user.press('s', '2', 'g');
     const wrong: string[] = [];
     const slots = new Set<string>();
     for (let count = 0; count < 120; count++) {
       const text = user.store.panes.eventLog.chosen?.text ?? '';
-      const [slot, other] = [...text.matchAll(/\bslots? (\d+)/g)].map((match) => match[1] ?? '');
+      const [slot, other] = [...text.matchAll(/(?<!from |after )\bslots? (\d+)/g)].map((match) => match[1] ?? '');
       if (slot !== undefined && other === undefined) {
+        if (user.store.facts.selectedLine?.decree == null) wrong.push(`no slot: ${text}`);
         const decree = await explained(user, count % 2 === 0 ? ['y'] : ['enter', 'y']);
         if (decree !== null && decree !== Number(slot)) wrong.push(`${decree}: ${text}`);
         if (decree !== null) slots.add(slot);
@@ -83,7 +88,7 @@ describe('y explains the slot of the selected line, in the list and on its page'
     await user.press('2', 'g', 'enter', 'y');
     expect([user.store.state.overlay?.type, user.store.state.notice?.text]).toEqual([
       'line',
-      'This line is not about a slot.',
+      'This line is not about a single slot.',
     ]);
   });
 });

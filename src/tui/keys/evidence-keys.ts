@@ -135,7 +135,7 @@ const mayExplainDecision: Permission = (state, facts) => {
       : null;
   }
   const ofRow = decreeAtCursor(state, facts);
-  if (isOfSlots && ofRow === null && state.overlay?.type === 'line') return 'This line is not about a slot.';
+  if (isOfSlots && ofRow === null && isAtLine(state, facts)) return 'This line is not about a single slot.';
   if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts).slot, state, facts);
   if (ofRow !== null) return null;
   const node = nodeOf(facts, state.selected);
@@ -187,9 +187,14 @@ function decreeToExplain(state: State, facts: RunFacts): { decree: Decree | null
 /** The decree, or slot, of the selected row of the diagram, line of the log, or message; null if there is none. */
 function decreeAtCursor(state: State, facts: RunFacts): Decree | null {
   if (isDiagramFocused(state)) return decreeOfSelectedRow(facts);
-  const isInList = state.view.focus === 'pane' && viewerOf(state) !== null && !isSlotPaneFocused(state, facts);
-  return isInList ? (facts.decreeOfLine ?? null) : null;
+  return isAtLine(state, facts) ? (facts.selectedLine?.decree ?? null) : null;
 }
+
+const isAtLine = (state: State, facts: RunFacts): boolean =>
+  state.view.focus === 'pane' &&
+  viewerOf(state) !== null &&
+  !isSlotPaneFocused(state, facts) &&
+  facts.selectedLine != null;
 
 function decreeOfSelectedRow(facts: RunFacts): Decree | null {
   const { selectedRow } = facts;

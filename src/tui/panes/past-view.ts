@@ -115,14 +115,14 @@ export class PastView {
   };
 
   /** What the cursors of the panes are at. */
-  selection(state: State): Pick<RunFacts, 'selectedRow' | 'selectedSlot' | 'decreeOfLine' | 'isListEmpty'> {
+  selection(state: State): Pick<RunFacts, 'selectedRow' | 'selectedSlot' | 'selectedLine' | 'isListEmpty'> {
     const { eventLog, messages, slots } = this.panes;
     const list = focusedList(state);
-    const ofMessage = messages.chosen && decreeOfMessage(messages.chosen.message);
+    const ofMessage = messages.chosen && { decree: decreeOfMessage(messages.chosen.message) };
     return {
       selectedRow: this.#selectedRow(),
       selectedSlot: slots.pointed?.id ?? null,
-      decreeOfLine: list === 'messages' ? ofMessage : (eventLog.chosen?.decree ?? null),
+      selectedLine: list === 'messages' ? ofMessage : eventLog.chosen,
       isListEmpty: this.panes[list].pointed === null,
     };
   }
