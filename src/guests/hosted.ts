@@ -15,10 +15,12 @@ export { hostPrograms } from './session/hosted-session.js';
 export type { HostedRunPlan } from './session/plan.js';
 
 // For the command `hunt`, which searches for a sequence of events that makes the user's programs fail.
-export { inFlightMax } from './hunt/cluster-state.js';
+export { leftoverTestValues } from './check/single-answers.js';
+export { inFlightMebibytesMax } from './clients/network.js';
+export { type Flood, inFlightMax, scheduleMebibytesMax } from './hunt/cluster-state.js';
 export type { Doubt, FailedOutcome, HuntOutcome } from './hunt/findings.js';
-export { type Habits, Hunt, leftoverTestValues } from './hunt/hunt.js';
-export { countKills, type PlayedSchedule } from './hunt/played-schedule.js';
+export { type Habits, Hunt } from './hunt/hunt.js';
+export type { PlayedSchedule } from './hunt/played-schedule.js';
 export { timerMsMax } from './hunt/timing.js';
 export {
   type ReadSchedule,

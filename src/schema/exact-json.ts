@@ -6,21 +6,47 @@
 
 const longIntegerMark = '\\u0001';
 /**
- * Matches JSON strings, and integers of 16 or more digits. Strings are matched only to skip them, so that digits inside
- * a string are never taken for an integer.
+ * Matches escapes, quotation marks, and integers of 16 or more digits. The first two tell whether the digits are inside
+ * a string. A pattern for a whole string would overflow the stack on a long one.
  */
-const stringOrLongInteger = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
+const quoteOrLongInteger = /\\.|"|(?<![\d.eE+-])-?\d{16}\d*(?![\d.eE])/g;
 const markedLongInteger = /"\\u0001(-?\d+)"/g;
-const parsedLongInteger = /^\u0001-?\d+$/;
+/** Longer numbers are not used for arithmetic, since the time to convert one grows faster than its length. */
+const parsedLongInteger = /^\u0001-?\d{1,10000}$/;
 
 /** Parses JSON. Throws if the text is invalid. */
 export function parseExactJson(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(
-    text.replaceAll(stringOrLongInteger, (found) =>
-      found.startsWith('"') || Number.isSafeInteger(Number(found)) ? found : `"${longIntegerMark}${found}"`,
-    ),
-  );
+  let isInString = false;
+  const parts: string[] = [];
+  let from = 0;
+  for (const { 0: found, index } of text.matchAll(quoteOrLongInteger)) {
+    if (found === '"') isInString = !isInString;
+    else if (!isInString && !found.startsWith('\\') && !Number.isSafeInteger(Number(found))) {
+      parts.push(text.slice(from, index), `"${longIntegerMark}${found}"`);
+      from = index + found.length;
+    }
+  }
+  return JSON.parse(parts.join('') + text.slice(from));
+}
+
+type Punctuation = { readonly character: string; readonly at: number; readonly depth: number };
+
+/**
+ * Yields the commas and opening brackets outside the strings of a text, which need not be valid JSON. `depth` is the
+ * number of lists and objects that are open after each.
+ */
+export function* punctuationOf(text: string): Generator<Punctuation> {
+  let isInString = false;
+  let depth = 0;
+  for (let at = 0; at < text.length; at++) {
+    const character = text.charAt(at);
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += character === '\\' ? 1 : 0;
+    else if (character === ']' || character === '}') depth--;
+    else if (character === '[' || character === '{') yield { character, at, depth: ++depth };
+    else if (character === ',') yield { character, at, depth };
+  }
 }
 
 /** Formats a value as JSON. Returns undefined if JSON cannot express it. */

@@ -60,6 +60,9 @@ export const nodeCountMax = 100;
  */
 export const outageLimitMs = 30_000;
 
+/** After its minute, the search of `grade` goes on to this many schedules, as far as the time limit allows. */
+export const schedulesWanted = 400;
+
 /** Limits for the `kafka` workload and for the workloads that run transactions. */
 export type WorkloadSizes = {
   /** Number of keys that are in use at the same time. */

@@ -98,6 +98,7 @@ inPrivate.concurrent('the mistake of an incorrect program is reported', () => {
   const programs = [
     ['bytes', [], 1, /only-submitted: l\d printed "b'\d+'", which is a Python bytes object\. Make your learner print/],
     ['words', [], 1, /printed "Learned value: \d+", with extra text next to the value/],
+    ['long-lines', [], 1, /l\d printed far more than the clients submit, so its further output is ignored/],
     ['twice', [], 1, /once-each: l\d printed "\d+" twice, but clients submitted that value only once/],
     [
       'right',

@@ -53,10 +53,11 @@ test('a schedule that needs a kill says so, and is kept without --recordings too
   const program = start(['grade', submit('memory.cjs', forgetful), ...words]);
   const { code } = await program.exit;
   const stdout = program.stdout();
-  // On a busy machine, the shrinking may run out of time.
-  expect([code, stdout]).toEqual([1, expect.stringMatching(/; the schedule (?:needs a kill;|has a kill,) /)]);
   const [, schedule = ''] = /--replay (\S+memory\.cjs-hunt\.txt)$/m.exec(stdout) ?? [];
-  expect(readFileSync(schedule, 'utf8')).toContain('cluster nodes=1 ');
+  const saved = readFileSync(schedule, 'utf8');
+  expect([code, saved]).toEqual([1, expect.stringContaining('cluster nodes=1 ')]);
+  // On a busy machine, the shrinking may run out of time.
+  expect(stdout.includes('; the schedule needs a kill; ')).toBe(saved.includes('the shortest failing schedule'));
   expect(existsSync(schedule.replace(/txt$/, 'ndjson'))).toBe(true);
 });
 

@@ -9,9 +9,13 @@ import { eventsMax, runsMax, stepsMax } from '../../src/cli/scenarios/lecture.js
 import { delayMaxMs } from '../../src/faults/grammar/fault-grammar.js';
 import { clientCountMax } from '../../src/guests/commands/host.js';
 import { testCountMax } from '../../src/guests/commands/maelstrom-options.js';
-import { delayedMessagesMax } from '../../src/guests/clients/network.js';
-import { inFlightMax } from '../../src/guests/hunt/cluster-state.js';
+import { delayedMessagesMax, inFlightMebibytesMax } from '../../src/guests/clients/network.js';
+import { storeMebibytesMax } from '../../src/guests/clients/services.js';
+import { surplusLinesMax, surplusMebibytesMax } from '../../src/guests/course/session.js';
+import { inFlightMax, scheduleMebibytesMax } from '../../src/guests/hunt/cluster-state.js';
+import { lineNestingMax } from '../../src/guests/programs/line.js';
 import { lineMebibytesMax } from '../../src/guests/programs/program.js';
+import { recordedBodyLengthMax } from '../../src/guests/programs/trace-reports.js';
 import { operationLengthMax } from '../../src/paxos/encoding/command.js';
 import { replicasMax } from '../../src/preset/foreign/config-file.js';
 import { shellNestingMax } from '../../src/preset/foreign/shell/syntax.js';
@@ -67,6 +71,9 @@ const limits = {
   'a value in the key-value store': `${count(valueLengthMax)} characters`,
   'a value of a broadcast': `${count(operationLengthMax)} bytes on loopback, [less on a network](multicast.md)`,
   'a line that a hosted program prints, or that `paxos-tui node` reads': `${lineMebibytesMax} MiB`,
+  'a message of a hosted program': `nested ${count(lineNestingMax)} deep; ${count(recordedBodyLengthMax)} characters on the screen and in a recording`,
+  'what hosted programs keep in one key-value service': `${storeMebibytesMax} MiB`,
+  "what a course's learner prints beyond the submitted values": `${count(surplusLinesMax)} lines or ${surplusMebibytesMax} MiB`,
   '**Clusters**': '',
   'nodes of one role in a preset': `${nodesPerRoleMax}; in a broadcast ${idInGroupMax}`,
   'nodes of one role in a scenario': `${scenarioNodesPerRoleMax}; in a broadcast ${idInGroupMax}; in a log ${scenarioReplicasMax} replicas and ${count(scenarioClientsMax)} clients`,
@@ -84,8 +91,8 @@ const limits = {
   '`ask`': `${count(questionLengthMax)} characters`,
   '`play` without a scenario': `${participantsMax} nodes`,
   '`play --votes`': `${votingAcceptorsMax} acceptors; ballots up to ${count(typedRoundMax)}; ${votedValueLengthMax} characters in a value; ${count(searchedStatesMax)} searched states`,
-  '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\`, ${count(delayedMessagesMax)} delayed messages in flight`,
-  '`hunt`': `${count(inFlightMax)} messages in flight`,
+  '`host`': `${nodeCountMax} nodes, ${count(clientCountMax)} clients, ${count(testCountMax)} runs of \`--test-count\`, ${count(delayedMessagesMax)} delayed messages or ${inFlightMebibytesMax} MiB in flight`,
+  '`hunt`': `${count(inFlightMax)} messages or ${inFlightMebibytesMax} MiB in flight; ${scheduleMebibytesMax} MiB for the record of one schedule`,
   '`export --as html`': `${count(pageRecordsMax)} records`,
   '`export --as svg`, `mermaid`': `${arrowsMax.svg} and ${arrowsMax.mermaid} arrows`,
   '`export --as shiviz`': `${count(shivizEventsMax)} events`,

@@ -66,6 +66,13 @@ export class UniqueIdChecker extends AnswerChecker {
   }
 }
 
+/** The check for leftovers proposes these. All other clients count from 0, and stay below them. */
+export const leftoverTestValues = [1_000_001, 1_000_002] as const;
+
+/** Whether the clients of an earlier run may have proposed this value, so that its files can explain a decision. */
+export const mayBeLeftOver = (value: unknown): boolean =>
+  typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= leftoverTestValues[1];
+
 /** Compares the decided values that nodes report. All must be equal, and a client must have proposed the value. */
 export class ConsensusChecker extends AnswerChecker {
   readonly #proposed = new RequestedValues(this.violations, 'validity', 'decided');
@@ -87,9 +94,10 @@ export class ConsensusChecker extends AnswerChecker {
     const answered = evidence(completion.origin, `${this.label(node)} answered ${shown} to ${this.label(client)}`);
     if (!this.#proposed.see(decided, operation)) {
       const proposed = shortenedText(canonicalJson(request.value));
+      const hint = mayBeLeftOver(completion.answer.value) ? leftoverFilesHint : '';
       this.violations.addNeverReportedEvent(
         'validity',
-        `${this.label(node)} decided ${shown}, which nobody had proposed in this run${leftoverFilesHint}`,
+        `${this.label(node)} decided ${shown}, which nobody had proposed in this run${hint}`,
         evidence(callOrigin, `${this.label(client)} proposed ${proposed}`),
         answered,
       );

@@ -25,6 +25,7 @@ export type HostedEnvelope = {
    */
   readonly src: string;
   readonly to: NetworkParticipant;
+  /** A program is given the text, so a message for one keeps only the field `type` here. */
   readonly body: MessageBody;
   /** The body as JSON text. The sender's own formatting is kept where possible. */
   readonly text: string;
@@ -38,17 +39,23 @@ export type NetworkOptions<Mail extends Envelope> = {
   readonly deliver: (envelope: Mail) => void;
   /** Returns the message type as the program names it. Fault rules can match on this type. */
   readonly messageTypeOf: (envelope: Mail) => string;
+  readonly byteCountOf: (envelope: Mail) => number;
   readonly warn: (text: string) => void;
 };
 
 /** Each delayed message costs memory until it arrives. Only a flood under a delay of seconds reaches this number. */
 export const delayedMessagesMax = 100_000;
+/** The limit on the size of the messages that wait in one place, such as all that are delayed. */
+export const inFlightMebibytesMax = 64;
+export const inFlightBytesMax = inFlightMebibytesMax * 2 ** 20;
 
 export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
   readonly #options: NetworkOptions<Mail>;
   readonly #links = createBurstLossTracker();
   readonly #held = new Map<NodeId, HeldMessages<Mail>>();
   readonly #timers = new Set<NodeJS.Timeout>();
+  readonly #heldBytes = new WeakMap<MessageKey, number>();
+  #delayedBytes = 0;
   faultSettings: FaultSettings;
   /** The faults that apply to messages from and to clients. */
   #clientFaults: FaultSettings;
@@ -89,11 +96,12 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
       // Messages to or from a client use `#clientFaults`, and are exempt from bursts of loss.
       settings === this.faultSettings ? bursts : undefined,
     );
-    const delaysMs = drawnMs.filter((delayMs) => delayMs === 0 || this.#admitDelayed());
+    const bytes = this.#options.byteCountOf(envelope);
+    const delaysMs = drawnMs.filter((delayMs) => delayMs === 0 || this.#admitDelayed(bytes));
     const fate = deliveryFaultOf(delaysMs, paces.full);
     if (fate !== null) traceReporter.reportMessageFate(to, key, fate.fate, fate.delayMs);
     const isHeld = isHeldByRule(settings, copy);
-    for (const delayMs of delaysMs) this.#schedule(delayMs, () => this.#arrive(envelope, isHeld));
+    for (const delayMs of delaysMs) this.#schedule(delayMs, bytes, () => this.#arrive(envelope, isHeld));
   }
 
   /**
@@ -114,31 +122,35 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
   }
 
   /** Whether there is room for another delayed message. Warns the first time that there is none. */
-  #admitDelayed(): boolean {
-    if (this.#timers.size < delayedMessagesMax) return true;
+  #admitDelayed(bytes: number): boolean {
+    const areMany = this.#timers.size >= delayedMessagesMax;
+    if (!areMany && this.#delayedBytes + bytes <= inFlightBytesMax) return true;
+    const limit = areMany ? formatThousands(delayedMessagesMax) : `${inFlightMebibytesMax} MiB of`;
     if (!this.#hasOverflowed)
       this.#options.warn(
-        `${formatThousands(delayedMessagesMax)} delayed messages are in flight, which is the limit, ` +
+        `${limit} delayed messages are in flight, which is the limit, ` +
           'so further ones are lost: send fewer messages, or shorten the delay',
       );
     this.#hasOverflowed = true;
     return false;
   }
 
-  #schedule(delayMs: number, act: () => void): void {
+  #schedule(delayMs: number, bytes: number, act: () => void): void {
     if (delayMs === 0) {
       act();
       return;
     }
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
+      this.#delayedBytes -= bytes;
       act();
     }, delayMs);
     this.#timers.add(timer);
+    this.#delayedBytes += bytes;
   }
 
   #arrive(envelope: Mail, isHeld: boolean): void {
-    const { deliver, traceReporter } = this.#options;
+    const { byteCountOf, deliver, traceReporter } = this.#options;
     if (!isHeld) {
       deliver(envelope);
       return;
@@ -152,6 +164,8 @@ export class HostedNetwork<Mail extends Envelope = HostedEnvelope> {
       });
       this.#held.set(to.node, held);
     }
-    if (!held.add(key, envelope)) traceReporter.reportMessageFate(to, key, 'lost', 0);
+    this.#heldBytes.set(key, byteCountOf(envelope));
+    const bytes = [...held.keys(), key].reduce((sum, each) => sum + (this.#heldBytes.get(each) ?? 0), 0);
+    if (bytes > inFlightBytesMax || !held.add(key, envelope)) traceReporter.reportMessageFate(to, key, 'lost', 0);
   }
 }

@@ -6,13 +6,14 @@ import type { Effect } from '../../paxos/effect.js';
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import { stringifyExactJson } from '../../schema/exact-json.js';
 import { hostClientName, type PrintedOutput } from '../programs/init.js';
-import { messageLine, parseProgramLine } from '../programs/line.js';
+import { messageLine, parseProgramLine, quoteOf } from '../programs/line.js';
 import type { Program } from '../programs/program.js';
 import {
   messageInput,
   messageKeyOf,
   type NetworkParticipant,
   sendEffect,
+  strayEffect,
   type TraceReporter,
 } from '../programs/trace-reports.js';
 import type { HostedEnvelope } from './network.js';
@@ -25,7 +26,7 @@ type OutputOptions = {
    * Called for an output line that is not a valid message. Returns the text to record in the trace, or null to record
    * nothing.
    */
-  readonly onInvalidLine: (text: string, problem: string) => string | null;
+  readonly onInvalidLine: (quote: string, problem: string) => string | null;
   /** Called for a message that a program addresses to paxos-tui itself, such as the answer to `init`. */
   readonly onHostMessage: (body: MessageBody) => void;
   readonly onUnknownReceiver?: (name: string) => void;
@@ -45,9 +46,10 @@ export function readOutput(
     from.hasPrinted = true;
     const line = parseProgramLine(text, (name) => participants.has(name));
     if (!line.ok) {
-      from.firstInvalidLine ??= { text, problem: line.problem };
-      const shown = onInvalidLine(text, line.problem);
-      if (shown !== null) effects.push({ type: 'print', text: shown, isStray: true });
+      const quote = quoteOf(text);
+      from.firstInvalidLine ??= { quote, problem: line.problem };
+      const shown = onInvalidLine(quote, line.problem);
+      if (shown !== null) effects.push(strayEffect(shown));
       continue;
     }
     const to = participants.get(line.dest);
@@ -56,12 +58,15 @@ export function readOutput(
     else {
       const key = messageKeyOf(from, from.sequence, envelopes.length);
       effects.push(sendEffect(to, line.text));
-      envelopes.push({ key, from, src: line.src, to, body: line.body, text: line.text });
+      const body = isProgram(to) ? { type: line.body.type } : line.body;
+      envelopes.push({ key, from, src: line.src, to, body, text: line.text });
     }
   }
   if (effects.length > 0) reporter.reportStep(from, { type: 'act' }, effects, null);
   return envelopes;
 }
+
+const isProgram = (participant: NetworkParticipant): boolean => 'program' in participant;
 
 /** Writes a message to a program's standard input. The message is lost if too much earlier input is still unread. */
 export function deliverToProgram(reporter: TraceReporter, envelope: HostedEnvelope, program: Program): void {

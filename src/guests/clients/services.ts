@@ -21,7 +21,29 @@ export function createService(name: ServiceName, random: Random): Service {
     'seq-kv': createSequentialStore,
     'lww-kv': createLastWriteWinsStore,
   }[name](random);
-  return (request, from) => handleStoreRequest(store, request, from);
+  const takeRoom = createRoomCheck({ 'lin-kv': 1, 'seq-kv': oldValuesPerKeyMax, 'lww-kv': storeCopyCount }[name]);
+  return (request, from) => handleStoreRequest({ store, takeRoom }, request, from);
+}
+
+export const storeMebibytesMax = 256;
+/** What a stored value takes beside its text, roughly. */
+const entryBytes = 200;
+
+/** Takes the room for a write, or returns false if the store is full. */
+type RoomCheck = (key: string, value: unknown) => boolean;
+
+function createRoomCheck(valuesPerKey: number): RoomCheck {
+  const sizes = new Map<string, readonly number[]>();
+  let usedBytes = 0;
+  return (key, value) => {
+    const all = [...(sizes.get(key) ?? []), entryBytes + key.length + jsonText(value).length];
+    const freed = all.length > valuesPerKey ? (all.shift() ?? 0) : 0;
+    const bytes = usedBytes + (all.at(-1) ?? 0) - freed;
+    if (bytes > storeMebibytesMax * 2 ** 20) return false;
+    usedBytes = bytes;
+    sizes.set(key, all);
+    return true;
+  };
 }
 
 function createTimestampService(): Service {
@@ -40,7 +62,11 @@ type KeyValueStore = {
   readLatest(key: string, from: string): unknown;
 };
 
-function handleStoreRequest(store: KeyValueStore, request: MessageBody, from: string): MessageBody {
+function handleStoreRequest(
+  { store, takeRoom }: { readonly store: KeyValueStore; readonly takeRoom: RoomCheck },
+  request: MessageBody,
+  from: string,
+): MessageBody {
   const { type } = request;
   if (request.key === undefined && (type === 'read' || type === 'write' || type === 'cas')) {
     return { type: 'error', code: 12, text: `${type} needs a "key"` };
@@ -50,18 +76,20 @@ function handleStoreRequest(store: KeyValueStore, request: MessageBody, from: st
     const value = store.read(key, from);
     return value === undefined ? missingKeyError(key) : { type: 'read_ok', value };
   }
-  if (type === 'write') {
-    store.write(key, request.value ?? null, from);
-    return { type: 'write_ok' };
-  }
+  const write = (value: unknown): MessageBody => {
+    if (!takeRoom(key, value))
+      return { type: 'error', code: 11, text: `this store is full: it holds ${storeMebibytesMax} MiB` };
+    store.write(key, value, from);
+    return { type: `${type}_ok` };
+  };
+  if (type === 'write') return write(request.value ?? null);
   if (type !== 'cas') return unsupportedTypeError(type);
   const value = store.readLatest(key, from);
   if (value === undefined && request.create_if_not_exists !== true) return missingKeyError(key);
   if (value !== undefined && !isDeepEqual(value, request.from ?? null)) {
     return { type: 'error', code: 22, text: `expected ${jsonText(request.from)}, found ${jsonText(value)}` };
   }
-  store.write(key, request.to ?? null, from);
-  return { type: 'cas_ok' };
+  return write(request.to ?? null);
 }
 
 const missingKeyError = (key: string): MessageBody => ({ type: 'error', code: 20, text: `key ${key} does not exist` });

@@ -3,7 +3,16 @@ import { shortenedText } from '../../checker/verdict/violations.js';
 import type { ConsistencyModel, HostedWorkloadName } from '../../schema/hosted-settings.js';
 import { ownCommand } from '../../system/own-command.js';
 import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/words.js';
-import { type Doubt, type FailedOutcome, inFlightMax, leftoverTestValues, scheduleText } from '../hosted.js';
+import {
+  type Doubt,
+  type FailedOutcome,
+  type Flood,
+  inFlightMax,
+  inFlightMebibytesMax,
+  leftoverTestValues,
+  scheduleMebibytesMax,
+  scheduleText,
+} from '../hosted.js';
 
 /** The options that say what is tested. */
 export type HuntedCommand = {
@@ -14,12 +23,16 @@ export type HuntedCommand = {
   readonly consistencyModels: ConsistencyModel;
 };
 
-/** A search that finds no bug proves little if it tried fewer schedules than this. */
-export const fewSchedules = 1_000;
-export const fewSchedulesText = 'a rare bug may show up only after thousands of tries';
 export const unrepeatedText = 'this failure happened, but it is not certain that a replay repeats it';
 
 export const triedText = (scheduleCount: number): string => `tried ${formatQuantity(scheduleCount, 'schedule')}`;
+
+const pauseAdvice = 'Pause between heartbeats and retries, for example for 100 ms';
+const floodTexts: { readonly [Kind in Flood]: string } = {
+  'messages in flight': `more than ${formatThousands(inFlightMax)} messages were in flight. ${pauseAdvice}`,
+  'bytes in flight': `more than ${inFlightMebibytesMax} MiB of messages were in flight. ${pauseAdvice}, or send smaller messages`,
+  'bytes in the trace': `what they printed in one schedule took more than ${scheduleMebibytesMax} MiB of memory. Check for a loop that prints without pausing`,
+};
 
 export function doubtText(doubt: Doubt): string {
   switch (doubt.kind) {
@@ -30,10 +43,7 @@ export function doubtText(doubt: Doubt): string {
         'or has a fixed answer. Keep its files under a relative path, such as "state.json"'
       );
     case 'flood':
-      return (
-        `the nodes flooded the network: more than ${formatThousands(inFlightMax)} messages were in flight. ` +
-        'Pause between heartbeats and retries, for example for 100 ms'
-      );
+      return `the nodes flooded the network: ${floodTexts[doubt.flood]}`;
     case 'no success':
       return `no request succeeded, even without faults${backlogText(doubt)}`;
     case 'suspicion':
@@ -69,7 +79,7 @@ export function failureText(outcome: FailedOutcome, { own, file, seed }: Failure
   const deliveries = schedule.played.filter(({ command: { type } }) => type === 'deliver').length;
   const below = isShrunk
     ? 'Below is the shortest failing schedule found.'
-    : 'The failing schedule below was not fully shortened, so it may have needless steps and kills.';
+    : 'The failing schedule below was not fully shortened, so it may have needless steps.';
   const about = [
     `${schedule.failure.property} is violated: ${schedule.failure.text}.`,
     `With seed ${seed}, paxos-tui ${triedText(scheduleCount)} (sequences of deliveries and faults). ${below} ` +

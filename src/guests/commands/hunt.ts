@@ -1,7 +1,6 @@
 /** paxos-tui hunt: shows the progress of a search, and describes a failing schedule step by step. */
 import { writeFileSync } from 'node:fs';
 import {
-  countKills,
   type Doubt,
   type FailedOutcome,
   type Habits,
@@ -33,8 +32,6 @@ import { createHostPlan } from './host.js';
 import {
   doubtText,
   failureText,
-  fewSchedules,
-  fewSchedulesText,
   type HuntedCommand,
   programWords,
   replayCommand,
@@ -58,6 +55,9 @@ const plainProgressIntervalMs = 10_000;
 const shorteningLimitMinS = 60;
 /** The user is told that timers slower than this make the search slow. */
 const slowTimerMs = 1_000;
+/** A search that finds no bug proves little if it tried fewer schedules than this. */
+const fewSchedules = 1_000;
+const fewSchedulesText = 'even an ordinary bug may show up only after thousands of tries';
 
 export async function runHuntCommand(
   own: HuntCommandOptions,
@@ -235,7 +235,7 @@ function reportNoFailure(doubt: Doubt | null, scheduleCount: number, { own, opti
 
 /** Prints the failing schedule, and writes it to its file. Returns the exit code. */
 function reportFailure(outcome: FailedOutcome, { own, options, seed, signal }: Search): number {
-  const { schedule, isShrunk, scheduleCount } = outcome;
+  const { schedule, isShrunk, needsKill, scheduleCount } = outcome;
   const file = own.out ?? `hunt-${seed}.txt`;
   const text = failureText(outcome, { own, file, seed });
   process.stdout.write(options.json === true ? scheduleJson(schedule, { seed, schedules: scheduleCount, file }) : text);
@@ -246,11 +246,13 @@ function reportFailure(outcome: FailedOutcome, { own, options, seed, signal }: S
   }
   printNotice(`the failing run is saved in ${file}; to repeat it, run: ${replayCommand(own, file)}`);
   if (!schedule.isReplayed) printNotice(unrepeatedText);
-  if (countKills(schedule) > 0)
-    printNotice('this run kills a node; if your program keeps its state only in memory, search with --faults loss');
+  if (needsKill)
+    printNotice('this run needs a kill; if your program keeps its state only in memory, search with --faults loss');
   const code = keepRecording(schedule, options, exitCodes.propertyViolated);
   if (!isShrunk) {
-    const end = signal === null ? `did not settle on one within ${shorteningLimitS(own)} s` : 'stopped early';
+    // A program that is refused before the first schedule gets no shrinking.
+    const isTimeUp = signal === null && scheduleCount > 0;
+    const end = isTimeUp ? `did not settle on one within ${shorteningLimitS(own)} s` : 'stopped early';
     printNotice(
       `the failing run may still contain needless steps: the search for a shorter run ${end}\n` +
         triedWithSeed(scheduleCount, seed),
@@ -275,16 +277,21 @@ async function repeat(
   const problems = unknownNameProblems(schedule, plan);
   for (const problem of new Set(problems)) printNotice(`${own.replay}: a step was skipped, since ${problem}`);
   if (result.failure !== null) return keepRecording(result, options, exitCodes.propertyViolated);
-  if (result.isFlooded) {
-    printNotice(doubtText({ kind: 'flood' }));
+  if (result.flood !== null) {
+    printNotice(doubtText({ kind: 'flood', flood: result.flood }));
     return exitCodes.notInTime;
   }
-  const steps = `${left} of ${formatQuantity(schedule.commands.length, 'saved step')}`;
+  const steps = formatQuantity(schedule.commands.length, 'saved step');
+  const otherCount = result.played.filter(({ tookOtherMessage }) => tookOtherMessage === true).length;
+  const changes = [
+    ...(left === 0 ? [] : [`skipped ${left} of ${steps}`]),
+    ...(otherCount === 0 ? [] : [`took another message of the same type in ${otherCount} of ${steps}`]),
+  ];
   const reasons =
     '; either your program now sends different messages, or its timers ran out at other moments. ' +
     'A program with timers needs several replays before you can trust a fix';
-  const excuse = problems.length === 0 ? reasons : '';
-  const passedOver = left === 0 ? '' : `. The replay skipped ${steps}${excuse}`;
+  const excuse = problems.length === 0 || otherCount > 0 ? reasons : '';
+  const passedOver = changes.length === 0 ? '' : `. The replay ${changes.join(', and ')}${excuse}`;
   const outcome = result.hasGivenUp
     ? `safety is unknown: ${result.unjudged.join('; ')}`
     : 'no property was violated this time';

@@ -46,6 +46,9 @@ export type RelayEvent =
   /** Datagrams for this node were dropped, since its program did not read them in time. */
   | { readonly type: 'overflow'; readonly node: NodeId; readonly datagrams: number };
 
+/** If this much is unread in a pipe to or from the relay, further datagrams are lost, as in a full socket. */
+export const waitingBytesMax = 16 * 2 ** 20;
+
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**
  * Marks a datagram as unicast: the receiver is one program, not a whole role. The relay delivers the datagram to the

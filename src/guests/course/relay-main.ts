@@ -19,6 +19,7 @@ import {
   type RelayedDatagram,
   type RelayEvent,
   textFrame,
+  waitingBytesMax,
 } from './frames.js';
 import { portSharingOptions } from './port-sharing.js';
 import { update } from '../../collections/update.js';
@@ -43,6 +44,9 @@ type RelayedProgram = ProgramAddress & {
   droppedDatagramCount: number;
   /** Datagrams that wait for the program, the oldest first. */
   queue: RelayedDatagram[];
+  queuedBytes: number;
+  /** Datagrams that found the queue full, and are not reported yet. */
+  refusedCount: number;
   /** An estimate of how many more small datagrams fit in the program's receive buffer. */
   socketCapacity: number;
 };
@@ -60,8 +64,7 @@ const socketBufferBytesMax = 100_000;
 /** Even a tiny datagram takes up this many bytes of a socket's receive buffer. */
 const datagramBytesMin = 768;
 const queuedDatagramsMax = 20_000;
-/** If paxos-tui has left this much unread, further datagrams are lost, as in a full socket. */
-const unreadBytesMax = 16 * 1024 * 1024;
+const queuedBytesMax = 64 * 2 ** 20;
 
 const programs = new Map<NodeId, RelayedProgram>();
 /**
@@ -87,7 +90,7 @@ const inheritedSockets = new Map(
 const sendEvent = (event: RelayEvent): void => void process.stdout.write(textFrame(event));
 
 function handOver(datagram: RelayedDatagram): void {
-  if (process.stdout.writableLength <= unreadBytesMax) process.stdout.write(datagramFrame(datagram));
+  if (process.stdout.writableLength <= waitingBytesMax) process.stdout.write(datagramFrame(datagram));
   else if (untoldLossCount++ === 0) {
     // The callback comes when all that waits now has been read.
     process.stdout.write('', () => {
@@ -109,6 +112,8 @@ async function openSockets(addresses: readonly ProgramAddress[]): Promise<void> 
       state: 'away',
       stateSinceMs: 0,
       droppedDatagramCount: 0,
+      queuedBytes: 0,
+      refusedCount: 0,
     } as const;
     const program: RelayedProgram = { ...address, ...fresh, proxySocket, queue: [], socketCapacity: socketCapacityMax };
     proxySocket.on('message', (bytes, { port }) => forwardReply(program, bytes, port));
@@ -151,11 +156,12 @@ function forwardReply({ node }: RelayedProgram, bytes: Buffer, port: number): vo
 function queueDatagram(datagram: RelayedDatagram): void {
   const receiver = programs.get(datagram.to as NodeId);
   if (receiver === undefined) return;
-  if (receiver.queue.length >= queuedDatagramsMax) {
-    sendEvent({ type: 'overflow', node: receiver.node, datagrams: 1 });
+  if (receiver.queue.length >= queuedDatagramsMax || receiver.queuedBytes > queuedBytesMax) {
+    receiver.refusedCount++;
     return;
   }
   receiver.queue.push(datagram);
+  receiver.queuedBytes += datagram.bytes.length;
   sendQueued(receiver);
 }
 
@@ -165,6 +171,7 @@ function sendQueued(receiver: RelayedProgram): void {
   for (const { from, roleIndex, bytes } of receiver.queue) {
     if (receiver.socketCapacity <= 0) break;
     count++;
+    receiver.queuedBytes -= bytes.length;
     receiver.socketCapacity -= Math.ceil((bytes.length + 1) / datagramBytesMin);
     const sender = programs.get(from as NodeId)?.proxySocket;
     const name = groupNames[roleIndex];
@@ -210,6 +217,7 @@ function handleCommand(command: RelayCommand): void {
   program.ownRoleSocket = null;
   program.lastSenderAddress = null;
   program.queue = [];
+  program.queuedBytes = 0;
   for (const [port, owner] of lastSenderByPort) if (owner === program.node) lastSenderByPort.delete(port);
 }
 
@@ -230,8 +238,9 @@ function checkProgramSockets(): void {
       (theirs ?? []).map((each) => each.droppedDatagramCount),
       0,
     );
-    if (dropped > program.droppedDatagramCount)
-      sendEvent({ type: 'overflow', node: program.node, datagrams: dropped - program.droppedDatagramCount });
+    const datagrams = Math.max(0, dropped - program.droppedDatagramCount) + program.refusedCount;
+    if (datagrams > 0) sendEvent({ type: 'overflow', node: program.node, datagrams });
+    program.refusedCount = 0;
     program.droppedDatagramCount = Math.max(dropped, program.droppedDatagramCount);
   }
 }

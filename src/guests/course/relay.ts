@@ -17,6 +17,7 @@ import {
   type RelayedDatagram,
   type RelayEvent,
   textFrame,
+  waitingBytesMax,
 } from './frames.js';
 import type { Backpressure } from '../../cluster/run/backpressure.js';
 
@@ -29,7 +30,8 @@ export type Relay = {
   /** Whether the programs' multicast traffic stays on this machine. */
   readonly isMulticastLocal: boolean;
   sendCommand(command: RelayCommand): void;
-  sendDatagram(datagram: RelayedDatagram): void;
+  /** Returns false if the datagram is lost, since the relay has left too much unread. */
+  sendDatagram(datagram: RelayedDatagram): boolean;
   /** Resolves when the relay has exited. */
   close(): Promise<void>;
 };
@@ -167,7 +169,11 @@ async function tryStartRelay(
     commandPrefix: programCommandPrefix(pid),
     isMulticastLocal,
     sendCommand: (command) => void stdin.write(textFrame(command)),
-    sendDatagram: (datagram) => void stdin.write(datagramFrame(datagram)),
+    sendDatagram(datagram) {
+      if (stdin.writableLength > waitingBytesMax) return false;
+      stdin.write(datagramFrame(datagram));
+      return true;
+    },
     close() {
       isClosing = true;
       stdin.end();

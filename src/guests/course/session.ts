@@ -53,6 +53,7 @@ type CourseNode = ProgramNode & {
   onListening: () => void;
   /** For a learner: the number of lines that its latest process has printed. */
   printedLineCount: number;
+  printedBytes: number;
   /** For a client: the number of values written to its standard input since the run began. */
   submittedValueCount: number;
 };
@@ -79,6 +80,11 @@ type CourseOptions = HostedRunOptions & { readonly relayPath: string };
 const listenTimeoutMs = 20_000;
 /** Time to keep running after all values are learned, to catch a learner that prints a value twice. */
 const duplicateValueWaitMs = 500;
+/** The checker keeps each line of a learner. One that prints this much beyond the submitted values has long failed. */
+export const surplusLinesMax = 100_000;
+export const surplusMebibytesMax = 16;
+/** More than the log shows of a line. Decoding takes many times the memory of the bytes. */
+const logLineBytesMax = 10_000;
 const pollIntervalMs = 50;
 const silenceCheckIntervalMs = 10_000;
 const roleStartOrder: readonly GroupName[] = ['acceptors', 'learners', 'proposers'];
@@ -96,6 +102,8 @@ class CourseSession {
   /** The cluster's state, built from the trace records. It tells us which values have been learned. */
   readonly #view = createClusterView();
   readonly #relayPath: string;
+  /** How much a learner prints if it learns each planned value once. */
+  readonly #planned: { readonly lineCount: number; readonly bytes: number };
   #relay: Relay | null = null;
   #onRelayOpened: (problem: string | null) => void = () => {};
   #plannedKills: readonly PlannedKill[];
@@ -119,6 +127,7 @@ class CourseSession {
   ) {
     this.#plannedKills = plan.plannedKills;
     this.#relayPath = options.relayPath;
+    this.#planned = { lineCount: plan.values.flat().length, bytes: bytesOfLines(plan.values.flat()) };
     const preset = presetOfCoursePlan(plan);
     const { seed, rules, groups, configuration } = preset;
     this.#run = new HostedRun(preset, options, teardown);
@@ -130,6 +139,7 @@ class CourseSession {
         isClient: () => false,
         deliver: (datagram) => this.#deliver(datagram),
         messageTypeOf: ({ text }) => hostedMessageParts(text).type,
+        byteCountOf: ({ bytes }) => bytes.length,
         warn: (text) => this.#run.note('warning', text),
       },
     );
@@ -174,6 +184,7 @@ class CourseSession {
       address: programAddressOf(node, listensTo, this.plan.seed),
       onListening: () => {},
       printedLineCount: 0,
+      printedBytes: 0,
       submittedValueCount: 0,
     };
   }
@@ -273,6 +284,7 @@ class CourseSession {
     mkdirSync(dirname(conf), { recursive: true, mode: 0o700 });
     writeFileSync(conf, conventions.confTextFor(address, acceptors.max));
     node.printedLineCount = 0;
+    node.printedBytes = 0;
     this.#relay.sendCommand({ type: 'begin', node: node.node });
     const [command = '', ...commandArguments] = [
       ...this.#relay.commandPrefix,
@@ -426,14 +438,26 @@ class CourseSession {
    */
   #handleOutput(node: CourseNode, lines: readonly string[]): void {
     if (node.role !== 'learners') {
-      node.program?.output.addLines(lines.map(textOfBytes));
+      node.program?.output.addLines(lines.map((line) => textOfBytes(line.slice(0, logLineBytesMax))));
       return;
     }
+    if (this.#hasPrintedTooMuch(node)) return;
     const effect = { type: 'chat-log', from: node.printedLineCount, lines } as const;
     this.#run.traceReporter.reportStep(node, { type: 'act' }, [effect], null);
     if (node.printedLineCount === 0 && node === this.#silence?.learner)
       this.#run.withdrawWarning(this.#silence.warning);
     node.printedLineCount += lines.length;
+    node.printedBytes += bytesOfLines(lines);
+    if (this.#hasPrintedTooMuch(node))
+      this.#run.note(
+        'warning',
+        `${node.name} printed far more than the clients submit, so its further output is ignored`,
+      );
+  }
+
+  #hasPrintedTooMuch({ printedLineCount, printedBytes }: CourseNode): boolean {
+    const { lineCount, bytes } = this.#planned;
+    return printedLineCount > lineCount + surplusLinesMax || printedBytes > bytes + surplusMebibytesMax * 2 ** 20;
   }
 
   async #watchForSilence(): Promise<void> {
@@ -499,15 +523,16 @@ class CourseSession {
     // wrong, more output is unlikely.
     const submitted = this.#view.learnedValues?.submittedCount ?? 0;
     const learners = this.#nodesOf('learners').filter(({ program }) => program !== null);
-    const isFull =
-      submitted > 0 && learners.length > 0 && learners.every(({ printedLineCount }) => printedLineCount >= submitted);
+    const hasEnough = (node: CourseNode): boolean =>
+      node.printedLineCount >= submitted || this.#hasPrintedTooMuch(node);
+    const isFull = submitted > 0 && learners.length > 0 && learners.every(hasEnough);
     return isFull ? 'each learner printed enough lines (at least one per submitted value)' : null;
   }
 
   #runPlannedKills(): void {
     const learned = this.#view.learnedValues?.orderedLineCount ?? 0;
-    const all = this.plan.values.reduce((sum, { length }) => sum + length, 0);
-    const isDue = ({ learnedValueRatio }: PlannedKill): boolean => learned >= learnedValueRatio * all;
+    const isDue = ({ learnedValueRatio }: PlannedKill): boolean =>
+      learned >= learnedValueRatio * this.#planned.lineCount;
     const due = this.#plannedKills.filter(isDue);
     this.#plannedKills = this.#plannedKills.filter((kill) => !isDue(kill));
     const sentBy = ({ node }: CourseNode): number => this.#view.nodes.get(node)?.sentMessages ?? 0;
@@ -579,10 +604,13 @@ class CourseSession {
   #deliver({ key, from, to, text, roleIndex, bytes }: HostedDatagram): void {
     if (to.program === null) return;
     const message = { type: 'json', body: text } as const;
-    this.#run.traceReporter.reportStep(to, { type: 'message', from: from.node, message }, [], key);
-    this.#relay?.sendDatagram({ from: from.node, roleIndex, to: to.node, bytes });
+    if (this.#relay?.sendDatagram({ from: from.node, roleIndex, to: to.node, bytes }) === false)
+      this.#run.traceReporter.reportMessageFate(to, key, 'lost', 0);
+    else this.#run.traceReporter.reportStep(to, { type: 'message', from: from.node, message }, [], key);
   }
 }
+
+const bytesOfLines = (lines: readonly string[]): number => lines.reduce((sum, { length }) => sum + length + 1, 0);
 
 /** Runs a program at low priority. Some programs busy-wait, and could starve the relay of CPU time. */
 const lowPriorityCommand = ['nice', '-n', '10'];

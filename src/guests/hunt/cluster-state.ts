@@ -22,6 +22,11 @@ export type InFlight = {
 
 /** A program that sends more is refused, since its messages would fill the memory. */
 export const inFlightMax = 100_000;
+/** The trace of a schedule stays in memory. This bounds it if messages arrive as fast as they are sent, as at a client. */
+export const scheduleMebibytesMax = 128;
+
+/** The limit that the programs have exceeded. */
+export type Flood = 'messages in flight' | 'bytes in flight' | 'bytes in the trace';
 
 export type HuntedNode = NetworkParticipant &
   PrintedOutput & {

@@ -33,7 +33,11 @@ export type HuntStep = {
   readonly request?: number | undefined;
 };
 
-export type PlayedCommand = HuntStep & { readonly answer: readonly string[] };
+export type PlayedCommand = HuntStep & {
+  readonly answer: readonly string[];
+  /** Whether the step took a message that lacks a field which the step had named, or has another value in it. */
+  readonly tookOtherMessage?: boolean;
+};
 
 export const waitStep: PlayedCommand = { command: { type: 'wait' }, answer: [] };
 export const isWait = ({ command }: HuntStep): boolean => command.type === 'wait';

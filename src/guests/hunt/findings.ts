@@ -1,12 +1,22 @@
 /** What a search has seen so far, and the one outcome that follows from it. */
+import { parseBody } from '../check/operation.js';
+import { mayBeLeftOver } from '../check/single-answers.js';
+import type { Flood } from './cluster-state.js';
 import type { Failure } from './hunted-cluster.js';
-import { compareFailures, type FailedSchedule, hasFailed, type PlayedSchedule, rankOf } from './played-schedule.js';
+import {
+  compareFailures,
+  countKills,
+  type FailedSchedule,
+  hasFailed,
+  type PlayedSchedule,
+  rankOf,
+} from './played-schedule.js';
 
 /** Why the program cannot be searched. */
 export type Refusal =
   /** Two new clusters have decided this value, given as JSON, though they were asked for different ones. */
   | { readonly kind: 'leftovers'; readonly value: string }
-  | { readonly kind: 'flood' }
+  | { readonly kind: 'flood'; readonly flood: Flood }
   /** No request succeeded without faults. The counts are those of the nodes' messages at the end. */
   | { readonly kind: 'no success'; readonly deliveredCount: number; readonly inFlightCount: number };
 
@@ -30,6 +40,8 @@ export type FailedOutcome = {
   readonly ownFailure: FailedSchedule | null;
   /** Whether the shrinking has tried to remove each step. */
   readonly isShrunk: boolean;
+  /** Whether a kill has outlasted the whole shrinking, and no schedule has failed in the same way without one. */
+  readonly needsKill: boolean;
   readonly scheduleCount: number;
 };
 
@@ -45,6 +57,8 @@ export class Findings {
   /** The best of the certain failures that leftovers cannot explain. */
   #ownFailure: FailedSchedule | null = null;
   #shrunk: FailedSchedule | null = null;
+  /** The properties that have certainly failed in a schedule without a kill. */
+  readonly #failedWithoutKill = new Set<string>();
   /** The failures that a completed retry may clear. */
   readonly #suspects = new Set<FailedSchedule>();
   #firstStart: FailedSchedule | null = null;
@@ -67,9 +81,11 @@ export class Findings {
   outcome(schedulesMin: number): HuntOutcome {
     const scheduleCount = this.#scheduleCount;
     const schedule = this.#failure ?? [...this.#suspects].find(({ isLate, isAlone }) => isLate && isAlone);
-    const isShrunk = schedule === this.#shrunk;
-    if (schedule !== undefined)
-      return { kind: 'failed', schedule, ownFailure: this.#ownFailure, isShrunk, scheduleCount };
+    if (schedule !== undefined) {
+      const isShrunk = schedule === this.#shrunk;
+      const needsKill = isShrunk && countKills(schedule) > 0 && !this.#failedWithoutKill.has(schedule.failure.property);
+      return { kind: 'failed', schedule, ownFailure: this.#ownFailure, isShrunk, needsKill, scheduleCount };
+    }
     const start = this.#firstStart;
     if (start !== null) return { kind: 'not started', reason: start.failure.text, isLate: start.isLate };
     const doubt = this.#refusal ?? this.#doubt(schedulesMin);
@@ -88,7 +104,7 @@ export class Findings {
 
   /** Takes note of a schedule as soon as it has ended, since the search may be stopped at any moment. */
   add(result: PlayedSchedule): void {
-    if (result.isFlooded) this.#refusal ??= { kind: 'flood' };
+    if (result.flood !== null) this.#refusal ??= { kind: 'flood', flood: result.flood };
     if (!hasFailed(result)) return;
     if (result.isFresh && !result.isGuess && !result.isLate) this.keep(result);
     else if (this.#failure === null) this.#suspects.add(result);
@@ -109,9 +125,10 @@ export class Findings {
   /** Takes a failure as certain. */
   keep(failed: FailedSchedule): void {
     if (this.#isLeftOver(failed)) return;
+    if (countKills(failed) === 0) this.#failedWithoutKill.add(failed.failure.property);
     const beats = (kept: FailedSchedule | null): boolean => kept === null || compareFailures(failed, kept) < 0;
     if (beats(this.#failure)) this.#failure = failed;
-    if (failed.failure.property !== 'validity' && beats(this.#ownFailure)) this.#ownFailure = failed;
+    if (!couldLeftoversExplain(failed) && beats(this.#ownFailure)) this.#ownFailure = failed;
   }
 
   /** Prefers the result of the shrinking, since a shorter schedule that it has passed over may fail only by luck. */
@@ -134,8 +151,16 @@ export class Findings {
     if (this.#isLeftOver(this.#failure)) this.#failure = this.#ownFailure;
   }
 
-  /** To the checker, a value that is left over from another run looks invented. */
   #isLeftOver(failed: FailedSchedule | null): boolean {
-    return this.#refusal?.kind === 'leftovers' && failed?.failure.property === 'validity';
+    return this.#refusal?.kind === 'leftovers' && failed !== null && couldLeftoversExplain(failed);
   }
+}
+
+/** To the checker, a value that is left over from another run looks invented. */
+function couldLeftoversExplain({ failure, recording }: FailedSchedule): boolean {
+  if (failure.property !== 'validity') return false;
+  return recording
+    .flatMap((record) => (record.kind === 'step' ? record.effects : []))
+    .flatMap((effect) => (effect.type === 'respond' ? [parseBody(effect.result)] : []))
+    .every(({ type, value }) => type !== 'propose_ok' || mayBeLeftOver(value));
 }

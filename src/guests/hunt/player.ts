@@ -121,7 +121,7 @@ export class Player {
     const result = { ...end, played, isFresh: reused === undefined, isAlone, isReplayed };
     this.#report(result);
     const isNeeded = this.isReusable && (!isFresh || this.#idle.length === 0);
-    if (isNeeded && result.failure?.property !== 'crash' && !result.isFlooded) this.#idle.push(cluster);
+    if (isNeeded && result.failure?.property !== 'crash' && !cluster.isSpoiled) this.#idle.push(cluster);
     else await this.#discard(cluster);
     return result;
   }
@@ -179,7 +179,7 @@ const startFailure = (text: string, isLate: boolean): ScheduleEnd => ({
   unjudged: [],
   hasGivenUp: false,
   isGuess: false,
-  isFlooded: false,
+  flood: null,
   inFlightCount: 0,
   isLate,
 });

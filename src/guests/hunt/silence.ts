@@ -43,10 +43,10 @@ export class SilenceDetector {
     this.#lastOutputMs = performance.now();
   }
 
-  /** Resolves once the program is idle and we have read all of its output, or once it has exited. */
-  async waitForSilence(hasExited: () => boolean): Promise<void> {
+  /** Resolves once the program is idle and we have read all of its output, or once `isDone` returns true. */
+  async waitForSilence(isDone: () => boolean): Promise<void> {
     const sinceMs = performance.now();
-    for (let looks = 0; !hasExited(); looks++) {
+    for (let looks = 0; !isDone(); looks++) {
       await (looks < quickLooksMax ? nextTurn() : delay(1));
       if (!this.#isSilent(sinceMs)) continue;
       // The program looks idle, but it may just be blocked on a full pipe, or we may not have read its output yet. So

@@ -1,9 +1,8 @@
 /** The `init` message, which tells a hosted program its name. Also explains why a program did not answer it. */
 import type { MessageBody } from '../../schema/hosted-settings.js';
 import type { StartFailure } from './hosted-programs.js';
-import { invalidLineReport, messageLine } from './line.js';
+import { invalidLineReport, messageLine, quoteOf } from './line.js';
 import { byteOrderMarkText, readFirstLine } from './program-file.js';
-import { truncateText } from '../../views/words/printable.js';
 import { lastErrorText } from './program-output.js';
 import { exitText, lineTooLongText, type Program, type ProgramExit } from './program.js';
 import type { NetworkParticipant, TraceReporter } from './trace-reports.js';
@@ -13,14 +12,12 @@ export type PrintedOutput = {
   hasPrinted: boolean;
   /** Whether a line was ignored for its length. */
   hasLongLine: boolean;
-  firstInvalidLine: { readonly text: string; readonly problem: string } | null;
+  firstInvalidLine: { readonly quote: string; readonly problem: string } | null;
 };
 
 export const nothingPrinted: PrintedOutput = { hasPrinted: false, hasLongLine: false, firstInvalidLine: null };
 
 export const initTimeoutMs = 10_000;
-/** A warning quotes at most this many characters of a program's output. */
-export const quoteLengthMax = 200;
 
 /** The sender name on messages from paxos-tui itself, such as `init`. No real client has this name. */
 export const hostClientName = 'c0';
@@ -70,12 +67,12 @@ function shebangAdvice(file: string): string {
 function initFailureHint(node: StartedNode, program: Program): string {
   const { hasPrinted, hasLongLine, firstInvalidLine, incarnation } = node;
   if (firstInvalidLine !== null) {
-    const { problem, text } = firstInvalidLine;
-    return `It printed an invalid line: ${invalidLineReport(truncateText(text, quoteLengthMax), problem)}`;
+    const { problem, quote } = firstInvalidLine;
+    return `It printed an invalid line: ${invalidLineReport(quote, problem)}`;
   }
   if (hasLongLine) return `It ${lineTooLongText}. End each message with \\n`;
   if (hasPrinted) return 'It printed messages, but not the expected reply (init_ok)';
-  const begun = program.unfinishedLine();
+  const begun = program.unfinishedLine.text();
   // The first process of this node answered, so the program flushes its output.
   if (begun === '' && incarnation > 1)
     return 'It answered at its first start, but printed nothing now. Check how it recovers from its files';
@@ -83,7 +80,7 @@ function initFailureHint(node: StartedNode, program: Program): string {
     const advice = 'flush the output after each line';
     return `It printed nothing. Perhaps its output is stuck in a buffer: ${advice}${program.bufferedOutputHint()}`;
   }
-  const text = truncateText(begun, quoteLengthMax);
+  const text = quoteOf(begun);
   if (begun.trimStart().startsWith('{'))
     return `It printed a message without a line break. End each message with \\n. The message was: ${text}`;
   return (

@@ -38,7 +38,8 @@ const stackFramePatterns: readonly RegExp[] = [
   /^\s+from\s/, // Ruby
   /^\s+File "/, // Python
   /^\s+\d+: /, // Rust
-  /^(?:goroutine \d+ \[|created by )|^[\w./*-]+\.\S+\(.*\)$|^\s+\S+:\d+(?: \+0x[\da-f]+)?$/, // Go
+  /^(?:goroutine \d+ \[|created by )|^\s+\S+:\d+(?: \+0x[\da-f]+)?$/, // Go
+  /^[\w./*-][\w/*-]*\.\S[^\s(]*\(.*\)$/, // Go. Each part ends at the first dot or bracket, so the time is linear.
 ];
 const isStackFrame = (line: string): boolean => stackFramePatterns.some((frame) => frame.test(line));
 

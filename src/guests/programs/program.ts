@@ -34,7 +34,10 @@ export type ProgramOptions = {
   readonly encoding?: BufferEncoding;
   /** Receives complete lines of standard output, without their newlines. */
   readonly onOutput: (lines: readonly string[]) => void;
-  readonly onLineTooLong?: () => void;
+  /** Called instead of `onOutput` for a line of more than `lineMebibytesMax`. Without it, the line is cut. */
+  readonly onLineTooLong?: (beginning: string) => void;
+  /** Called once more for such a line, if it goes on beyond `endlessLineMebibytes`. */
+  readonly onEndlessLine?: (beginning: string) => void;
   /** Receives the lines of standard error. */
   readonly output: ProgramOutput;
   /** Without it, the output is read as fast as it comes. */
@@ -43,6 +46,8 @@ export type ProgramOptions = {
 
 export const lineMebibytesMax = 8;
 const lineBytesMax = lineMebibytesMax * 2 ** 20;
+export const endlessLineMebibytes = 64;
+const beginningBytes = 1_000;
 export const lineTooLongText = `printed a line of more than ${lineMebibytesMax} MiB; the line is ignored`;
 /**
  * Maximum number of bytes that we buffer for a program that is not reading its standard input. Further lines are
@@ -72,6 +77,8 @@ const flushVariable = 'PYTHONUNBUFFERED';
 const startProcess = ({ command, commandArguments, folder }: ProgramOptions, env: NodeJS.ProcessEnv) =>
   execa(command, commandArguments, { cwd: folder, env, detached: true, buffer: false, reject: false });
 
+type UnfinishedLine = { text(): string; byteCount(): number };
+
 type Child = ReturnType<typeof startProcess>;
 
 export class Program {
@@ -89,8 +96,8 @@ export class Program {
   /** Command lines of the child processes that `stopProcessesMatching` did not end. */
   leftoverCommandLines: readonly string[] = [];
   readonly output: ProgramOutput;
-  /** Returns the text that the program has printed on standard output after its last newline. */
-  readonly unfinishedLine: () => string = () => '';
+  /** What the program has printed on standard output after its last newline. */
+  readonly unfinishedLine: UnfinishedLine = { text: () => '', byteCount: () => 0 };
   /** Null if the program could not be started. */
   readonly #child: Child | null;
   readonly #environmentMarker: string;
@@ -126,9 +133,8 @@ export class Program {
     child.stdin.on('error', () => {});
     // If we stopped or killed the program, its last line of output may be cut off.
     const isLastLineWhole = (): boolean => this.requestedEnd === null;
-    const { encoding = 'utf8', onLineTooLong, onOutput } = options;
-    this.unfinishedLine = readLines(child.stdout, { encoding, isLastLineWhole, onTooLong: onLineTooLong }, onOutput);
-    readLines(child.stderr, { encoding: 'utf8', isLastLineWhole: () => true }, (lines) => this.output.addLines(lines));
+    this.unfinishedLine = readLines(child.stdout, { ...options, isLastLineWhole }, options.onOutput);
+    readLines(child.stderr, { isLastLineWhole: () => true }, (lines) => this.output.addLines(lines));
     const releases = [child.stdout, child.stderr].map((pipe) => options.backpressure?.throttle(pipe));
     this.#readToEnd = () => {
       for (const release of releases) release?.();
@@ -322,45 +328,38 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
 }
 
 /**
- * Splits a stream into lines, and passes them to `take` without newlines. Returns a function that gives the text
- * received since the last newline.
- * - `onTooLong` is called instead of `take` for an overlong line. Without `onTooLong`, the line is truncated.
- * - `isLastLineWhole` decides whether to pass on a last line that has no newline.
+ * Splits a stream into lines, and passes them to `take` without newlines. `isLastLineWhole` decides whether to pass on
+ * a last line that has no newline.
  */
 function readLines(
   stream: Readable,
   {
-    encoding,
+    encoding = 'utf8',
     isLastLineWhole,
-    onTooLong,
-  }: {
-    readonly encoding: BufferEncoding;
-    readonly isLastLineWhole: () => boolean;
-    readonly onTooLong?: (() => void) | undefined;
-  },
+    onLineTooLong,
+    onEndlessLine,
+  }: Pick<ProgramOptions, 'encoding' | 'onLineTooLong' | 'onEndlessLine'> & { readonly isLastLineWhole: () => boolean },
   take: (lines: readonly string[]) => void,
-): () => string {
+): UnfinishedLine {
   let rest: Buffer[] = [];
+  /** The length of the unfinished line, with the part that is skipped. */
   let restBytes = 0;
   let isSkipping = false;
-  const end = (): void => {
-    if (restBytes > 0 && !isSkipping) take([Buffer.concat(rest).toString(encoding)]);
-    rest = [];
-    restBytes = 0;
-  };
+  let beginning = '';
+  const restText = (): string => Buffer.concat(rest).toString(encoding);
   stream.on('data', (chunk: Buffer) => {
     const last = chunk.lastIndexOf(0x0a);
     if (last < 0) {
+      const endlessBytes = endlessLineMebibytes * 2 ** 20;
+      if (restBytes <= endlessBytes && restBytes + chunk.length > endlessBytes) onEndlessLine?.(beginning);
+      restBytes += chunk.length;
       if (isSkipping) return;
       rest.push(chunk);
-      restBytes += chunk.length;
       if (restBytes <= lineBytesMax) return;
-      if (onTooLong === undefined) end();
-      else {
-        onTooLong();
-        rest = [];
-        restBytes = 0;
-      }
+      beginning = Buffer.concat(rest, beginningBytes).toString(encoding);
+      if (onLineTooLong === undefined) take([restText()]);
+      else onLineTooLong(beginning);
+      rest = [];
       isSkipping = true;
       return;
     }
@@ -374,9 +373,11 @@ function readLines(
     if (whole.length > 0) take(whole);
   });
   stream.on('end', () => {
-    if (isLastLineWhole()) end();
+    if (!isLastLineWhole() || rest.length === 0) return;
+    take([restText()]);
+    rest = [];
   });
   // Ignore read errors. The exit of the process is reported separately.
   stream.on('error', () => {});
-  return () => Buffer.concat(rest).toString(encoding);
+  return { text: restText, byteCount: () => restBytes };
 }

@@ -21,7 +21,7 @@ export function mayFaultsBlockRequests(
   );
 }
 
-type SentMessageCounts = { count: number; readonly countByType: Map<string, number> };
+type SentMessageCounts = { count: number; bytes: number; readonly countByType: Map<string, number> };
 
 /**
  * Each second, a program may send 500 messages per peer, plus 10 per peer for each client request. More counts as a
@@ -29,6 +29,8 @@ type SentMessageCounts = { count: number; readonly countByType: Map<string, numb
  */
 const heartbeatsPerSecondMax = 500;
 const messagesPerRequestMax = 10;
+/** A few large messages can be a flood too. */
+const bytesPerSecondMax = 5e6;
 /** We count at most this many message types per program, since some programs use a new type for every message. */
 const messageTypesMax = 50;
 const messageTypeLengthMax = 40;
@@ -47,13 +49,14 @@ export class TrafficMonitor {
   }
 
   /** Counts a message of the program `name`. */
-  count(name: string, type: unknown): void {
+  count(name: string, type: unknown, bytes: number): void {
     let sent = this.#sent.get(name);
     if (sent === undefined) {
-      sent = { count: 0, countByType: new Map() };
+      sent = { count: 0, bytes: 0, countByType: new Map() };
       this.#sent.set(name, sent);
     }
     sent.count++;
+    sent.bytes += bytes;
     if (typeof type !== 'string') return;
     const known = sent.countByType.get(type);
     if (known !== undefined || sent.countByType.size < messageTypesMax) sent.countByType.set(type, (known ?? 0) + 1);
@@ -68,11 +71,15 @@ export class TrafficMonitor {
     const perSecond = (count: number): number => Math.round((count * 1_000) / passedMs);
     const requests = perSecond(this.#requests);
     const limit = this.#others * (heartbeatsPerSecondMax + messagesPerRequestMax * requests);
-    const floods = [...this.#sent].filter(([name, { count }]) => perSecond(count) > limit && !this.#reported.has(name));
+    const isFlood = ({ count, bytes }: SentMessageCounts): boolean =>
+      perSecond(count) > limit || perSecond(bytes) > bytesPerSecondMax;
+    const floods = [...this.#sent].filter(([name, sent]) => isFlood(sent) && !this.#reported.has(name));
     const words = (senders: readonly (readonly [string, SentMessageCounts])[]): string => {
       const all = perSecond(senders.reduce((sum, [, { count }]) => sum + count, 0));
+      const bytes = perSecond(senders.reduce((sum, [, sent]) => sum + sent.bytes, 0));
+      const size = bytes > bytesPerSecondMax ? ` (${formatThousands(Math.round(bytes / 1e6))} MB)` : '';
       const asked = requests === 0 ? '' : `, while clients send ${formatQuantity(requests, 'request')} a second`;
-      return `${formatThousands(all)} messages a second${mainMessageTypeText(senders)}${asked}`;
+      return `${formatThousands(all)} messages${size} a second${mainMessageTypeText(senders)}${asked}`;
     };
     this.#latestText = words([...this.#sent]);
     const text =

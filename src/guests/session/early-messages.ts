@@ -2,19 +2,23 @@
  * Holds back the messages of peers until a program has answered `init`. A program that handles each message in a
  * thread of its own could otherwise handle a peer's message before it knows its own name.
  */
-import type { HostedEnvelope } from '../clients/network.js';
+import { type HostedEnvelope, inFlightBytesMax } from '../clients/network.js';
 
-/** Messages beyond this number are lost, as if the program were still down. */
+/** Messages beyond this number, or beyond `inFlightBytesMax`, are lost, as if the program were still down. */
 const heldMessagesMax = 10_000;
 
 export class EarlyMessages {
   /** Null once the program is ready for messages. */
   #held: HostedEnvelope[] | null = [];
+  #heldBytes = 0;
 
   /** Returns false if the message may be delivered at once. */
   hold(envelope: HostedEnvelope): boolean {
     if (this.#held === null) return false;
-    if (this.#held.length < heldMessagesMax) this.#held.push(envelope);
+    const bytes = this.#heldBytes + Buffer.byteLength(envelope.text);
+    if (this.#held.length >= heldMessagesMax || bytes > inFlightBytesMax) return true;
+    this.#held.push(envelope);
+    this.#heldBytes = bytes;
     return true;
   }
 

@@ -45,11 +45,10 @@ import {
   initTimeoutMs,
   nothingPrinted,
   type PrintedOutput,
-  quoteLengthMax,
   sendFromHost,
   sendInit,
 } from '../programs/init.js';
-import { invalidLineReport } from '../programs/line.js';
+import { invalidLineReport, quoteOf } from '../programs/line.js';
 import { createNemesis, runNemesis } from './nemesis.js';
 import { runOutages } from './outages.js';
 import { FinalReadWatch } from '../check/final-read-watch.js';
@@ -58,9 +57,9 @@ import { OutageWatch } from '../check/outages.js';
 import { type HostedEnvelope, HostedNetwork } from '../clients/network.js';
 import { type HostedRunPlan, presetOfPlan, topologyRequest } from './plan.js';
 import { truncateText } from '../../views/words/printable.js';
-import { lineTooLongText } from '../programs/program.js';
+import { endlessLineMebibytes, lineTooLongText } from '../programs/program.js';
 import { createService, type Service, serviceNames } from '../clients/services.js';
-import type { NetworkParticipant } from '../programs/trace-reports.js';
+import { type NetworkParticipant, strayEffect } from '../programs/trace-reports.js';
 import { createWorkload } from '../clients/workloads.js';
 
 /** What we have observed about the output of a node's latest process. */
@@ -150,7 +149,9 @@ class HostedSession {
         traceReporter: this.#run.traceReporter,
         isClient: (node) => configuration.clients.includes(node),
         deliver: (envelope) => this.#deliver(envelope),
-        messageTypeOf: ({ body }) => String(body.type),
+        // `String` throws for an object that has a field "toString".
+        messageTypeOf: ({ body: { type } }) => (typeof type === 'object' ? JSON.stringify(type) : String(type)),
+        byteCountOf: ({ text }) => Buffer.byteLength(text),
         warn: (text) => this.#run.note('warning', text),
       },
     );
@@ -253,7 +254,7 @@ class HostedSession {
     const place = answers.findIndex((answer) => answer.type === 'error' && !isSyntheticAnswer(answer));
     if (place < 0) return null;
     const { code, text } = answers[place] ?? {};
-    const error = truncateText(stringifyExactJson({ code, text }) ?? '', quoteLengthMax);
+    const error = quoteOf(stringifyExactJson({ code, text }) ?? '');
     const name = this.#programs.nodes[place]?.name;
     this.#run.note(
       'warning',
@@ -276,6 +277,10 @@ class HostedSession {
       onLineTooLong: () => {
         node.hasLongLine = true;
         this.#run.note('warning', `${node.name} ${lineTooLongText}`);
+      },
+      onEndlessLine: (beginning) => {
+        const report = invalidLineReport(quoteOf(beginning), `no line break in ${endlessLineMebibytes} MiB`);
+        this.#run.traceReporter.reportStep(node, { type: 'act' }, [strayEffect(report)], null);
       },
     });
     const initialized = new Promise<void>((resolve) => {
@@ -318,8 +323,7 @@ class HostedSession {
   #handleOutput(node: HostedNode, lines: readonly string[]): void {
     const envelopes = readOutput(this.#run.traceReporter, node, lines, {
       participants: this.#participants,
-      onInvalidLine: (text, problem) =>
-        this.#countInvalidLine(node) ? invalidLineReport(truncateText(text, quoteLengthMax), problem) : null,
+      onInvalidLine: (quote, problem) => (this.#countInvalidLine(node) ? invalidLineReport(quote, problem) : null),
       onHostMessage: ({ type, in_reply_to }) => {
         if (type === 'init_ok' && in_reply_to === 1) node.onInitialized();
       },
@@ -330,7 +334,7 @@ class HostedSession {
     });
     node.messageCount += envelopes.length;
     for (const envelope of envelopes) {
-      this.#traffic.count(node.name, envelope.body.type);
+      this.#traffic.count(node.name, envelope.body.type, envelope.text.length);
       this.#network.send(envelope);
     }
     if (envelopes.length > 0) this.#deliverEarlyMessages(node);
@@ -422,6 +426,8 @@ class HostedSession {
       const size = `${formatThousands(Math.ceil(program.unreadBytes / 1_000))} kB`;
       this.#run.note('warning', `${name} reads its standard input too slowly: ${size} of messages are still unread`);
     }
+    // The warning about that line has given a likelier reason than the load.
+    if (node.hasLongLine) return;
     this.#watchFaults();
     // The fault that swallowed the request may be over by now.
     if (this.#run.nowMs() - this.#blockedAtMs <= answerTimeoutMs + trafficCheckIntervalMs) return;
@@ -464,7 +470,9 @@ class HostedSession {
     this.#run.schedule(limitMs, () => {
       const plannedCount = (this.#plan.requestsPerSecond * limitMs) / 1_000;
       const isUntested = this.#load.fulfilledCount < Math.min(tellingRequestCount, plannedCount / 4);
-      if (isUntested && this.#run.extendTimeLimit(limitMs)) this.#finishAfter(limitMs);
+      // More time does not bring back the answers in a line that we have ignored.
+      const mayBeSlow = this.#programs.nodes.every(({ hasLongLine }) => !hasLongLine);
+      if (isUntested && mayBeSlow && this.#run.extendTimeLimit(limitMs)) this.#finishAfter(limitMs);
       else void this.#finish();
     });
   }

@@ -20,6 +20,10 @@ import {
   sentMessageSentence,
 } from '../../views/sentences/plain-sentences.js';
 import { storedAsBytes } from '../../paxos/encoding/value-bytes.js';
+import { truncateText } from '../../views/words/printable.js';
+
+/** A learner can print a line of megabytes, and decoding it would take many times as much memory. */
+const shownBytesMax = 16_000;
 
 export const courseProgramCells: readonly [NodeCell, NodeCell] = [
   ['values', valueCountText],
@@ -94,5 +98,8 @@ function courseOutcome(run: ShownRun): RunOutcome {
 function studentProgramMark(event: StepEvent): Mark | null {
   if (event.type === 'invoke') return { type: 'submit', text: `submits ${storedAsBytes(event.operation)}` };
   if (event.type !== 'chat-log' || event.lines.length === 0) return null;
-  return { type: 'decide', text: `learns ${event.lines.map(storedAsBytes).join(', ')}` };
+  return {
+    type: 'decide',
+    text: `learns ${event.lines.map((line) => storedAsBytes(truncateText(line, shownBytesMax))).join(', ')}`,
+  };
 }

@@ -174,7 +174,7 @@ const totalValues = ({ submittedCount, unsubmittedCount }: LearnedValues): numbe
 const firstValueText = ({ firstValue }: ValueCount): string =>
   firstValue === null ? '' : `, such as ${quoteValue(firstValue)}`;
 
-const quoteValue = (value: string): string => `"${truncateText(textOfBytes(value), 40)}"`;
+const quoteValue = (value: string): string => `"${truncateText(textOfBytes(value.slice(0, 200)), 40)}"`;
 
 /** Sums up the checks of the learners' output in a few words, such as "output OK". */
 export function courseChecksOutcome({ cluster }: ShownRun): Outcome {

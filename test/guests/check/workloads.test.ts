@@ -193,7 +193,7 @@ describe('wrong answers', () => {
     [
       'consensus',
       [[{ type: 'propose', value: 1 }, ok('propose', { value: null })]],
-      'validity: n1 decided null, which nobody had proposed in this run. Files left by an earlier run are one possible cause',
+      'validity: n1 decided null, which nobody had proposed in this run',
     ],
   ])('%s', (workload, exchanges, sentence) => {
     const { state, said } = verdictOf(workload, exchanges);

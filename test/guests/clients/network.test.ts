@@ -27,6 +27,7 @@ test('a rule for a message type applies only to messages of exactly that type', 
       isClient: () => false,
       deliver: ({ name }) => arrived.push(name),
       messageTypeOf: ({ name }) => name,
+      byteCountOf: () => 1,
       warn: () => {},
     },
   );
@@ -38,7 +39,7 @@ test('a rule for a message type applies only to messages of exactly that type', 
 });
 
 /** Creates a network of nodes 0 and 1 and client 2. `arrived` lists the receivers in the order of delivery. */
-function networkWith(rules: readonly object[]) {
+function networkWith(rules: readonly object[], messageBytes = 1) {
   const seats = [0, 1, 2].map((node) => ({ node: nodeId(node), name: `n${node}`, incarnation: 1, sequence: 0 }));
   const arrived: number[] = [];
   const warnings: string[] = [];
@@ -49,6 +50,7 @@ function networkWith(rules: readonly object[]) {
       isClient: (node) => node === 2,
       deliver: ({ to }: { to: NetworkParticipant }) => arrived.push(to.node),
       messageTypeOf: () => 'x',
+      byteCountOf: () => messageBytes,
       warn: (text) => warnings.push(text),
     },
   );
@@ -109,4 +111,22 @@ test('delayed messages beyond the limit are lost, with one warning, and clients 
   send(0, 1);
   expect(timers.length).toBe(delayedMessagesMax + 1);
   expect(warnings).toEqual([expect.stringContaining('100,000 delayed messages are in flight')]);
+});
+
+test('delayed messages beyond 64 MiB are lost, and an arrival makes room', () => {
+  const timers: (() => void)[] = [];
+  const spy = vi.spyOn(globalThis, 'setTimeout').mockImplementation((act) => timers.push(act) as never);
+  onTestFinished(() => spy.mockRestore());
+  const { warnings, send } = networkWith([{ delayMinMs: 5_000, delayMaxMs: 5_000 }], 2 ** 20);
+  for (let count = 0; count < 70; count++) send(0, 1);
+  expect(timers.length).toBe(64);
+  timers[0]?.();
+  for (let count = 0; count < 2; count++) send(0, 1);
+  expect([timers.length, warnings]).toEqual([65, [expect.stringContaining('64 MiB of delayed messages')]]);
+});
+
+test('held messages beyond 64 MiB are lost', () => {
+  const { network, send } = networkWith([{ isHeld: true }], 2 ** 20);
+  const keys = Array.from({ length: 70 }, () => send(0, 1));
+  expect(keys.filter((key) => network.release(nodeId(1), key, 'drop'))).toEqual(keys.slice(0, 64));
 });

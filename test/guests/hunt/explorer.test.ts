@@ -69,3 +69,9 @@ test('consensus is mostly played in rounds, but about a sixth of the new ones st
 test('no other workload has rounds', () => {
   expect(laterPlans(explorerAfter([prepare])).some(({ hasRounds }) => hasRounds)).toBe(false);
 });
+
+test('only the beginning of a long reaction counts', () => {
+  const ending = (length: number, end: string) => [delivery('prepare 1', `${'x'.repeat(length)}${end}`)];
+  const countAfter = (length: number) => explorerAfter(ending(length, 'a'), ending(length, 'b')).behaviourCount;
+  expect([countAfter(3_000), countAfter(5_000)]).toEqual([2, 1]);
+});

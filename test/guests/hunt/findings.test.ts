@@ -12,7 +12,7 @@ const passed: PlayedSchedule = {
   hasGivenUp: false,
   isGuess: false,
   isLate: false,
-  isFlooded: false,
+  flood: null,
   isFresh: true,
   isAlone: false,
   isReplayed: false,
@@ -41,7 +41,7 @@ const order: [string, (findings: Findings) => unknown][] = [
   ['violation', (findings) => findings.add(violation)],
   ['exit', (findings) => findings.add(exit)],
   ['late alone', (findings) => findings.add(lateAlone)],
-  ['flood', (findings) => findings.add({ ...passed, isFlooded: true })],
+  ['flood', (findings) => findings.add({ ...passed, flood: 'bytes in flight' })],
   ['suspicion', (findings) => findings.add(suspicion)],
   ['late start', (findings) => findings.add(lateAmongOthers)],
   ['given up', (findings) => findings.count({ ...passed, hasGivenUp: true, unjudged: ['too much'] })],
@@ -88,7 +88,7 @@ test.each([
   ['well-formed', 'seen'],
 ])('leftovers explain only a value that nobody proposed (%s)', (property, name) => {
   const events = [
-    (findings: Findings) => findings.add({ ...passed, isFlooded: true }),
+    (findings: Findings) => findings.add({ ...passed, flood: 'bytes in flight' }),
     (findings: Findings) => findings.add(failing(property, 'seen')),
     (findings: Findings) => findings.refuse({ kind: 'leftovers', value: '0' }),
   ];
@@ -119,4 +119,28 @@ test('a shrunk exit does not replace a violation that the shrinking has met', ()
   findings.add(violation);
   findings.keepShrunk(exit, true);
   expect(findings.outcome(1)).toMatchObject({ schedule: violation, isShrunk: false });
+});
+
+test.each([
+  ['{"type":"propose_ok","value":1000001}', 'leftovers'],
+  ['{"type":"error","code":11}', 'leftovers'],
+  ['{"type":"propose_ok","value":null}', 'seen'],
+])('if a schedule that violates validity has the answer %s, leftovers lead to: %s', (result, name) => {
+  const recording = [{ kind: 'step', effects: [{ type: 'respond', result }] }] as never;
+  const findings = new Findings();
+  findings.add(failing('validity', 'seen', { recording }));
+  findings.refuse({ kind: 'leftovers', value: '1000001' });
+  expect(nameOf(findings)).toBe(name);
+});
+
+test.each([
+  ['a complete shrinking', true, [], true],
+  ['an incomplete one', false, [], false],
+  ['a complete one, and the same failure without a kill', true, [failing('agreement', 'no kill')], false],
+  ['a complete one, and another failure without a kill', true, [exit], true],
+])('whether a kill is needed after %s', (_, isComplete, others, needsKill) => {
+  const findings = new Findings();
+  for (const each of [violation, ...others]) findings.add(each);
+  findings.keepShrunk(violation, isComplete);
+  expect(findings.outcome(1)).toMatchObject({ schedule: violation, needsKill });
 });

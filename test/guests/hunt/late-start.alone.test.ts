@@ -54,7 +54,7 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
     finish() {
       machine.running--;
       const failure = this.isLate ? { property: 'crash', text: 'n0 is late', evidence: [] } : null;
-      return { failure, isLate: this.isLate, unjudged: [], recording: [] };
+      return { failure, isLate: this.isLate, flood: null, unjudged: [], recording: [] };
     }
   },
 }));

@@ -28,6 +28,8 @@ const world = vi.hoisted(() => ({
   /** The runs of a search count from 1. The first two ask for leftovers, and the next three show the habits. */
   endOf: (_run: number): End => 'passes',
   answerTo: (value: unknown): unknown => value,
+  /** The only step of each schedule. */
+  command: {},
   onClose: async () => {},
   runCount: 0,
   runMs: 0,
@@ -68,7 +70,7 @@ vi.mock('../../../src/cli/basics/interruption.js', () => ({
 }));
 vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
   async playRandomSchedule(cluster: { end: End; perform(command: object): unknown }, { workload }: SchedulePlan) {
-    const step = await cluster.perform({ type: 'ask' });
+    const step = await cluster.perform(world.command);
     const request = workload.nextRequest();
     if (cluster.end !== 'refuses') workload.observeAnswer(request, { value: world.answerTo(request.value) }, 1);
     return [step];
@@ -109,7 +111,7 @@ vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
         unjudged: end === 'gives up' ? ['it was too much'] : [],
         hasGivenUp: end === 'gives up',
         isLate: end === 'is late',
-        isFlooded: end === 'floods',
+        flood: end === 'floods' ? 'messages in flight' : null,
         inFlightCount: end === 'refuses' ? 9_000 : 0,
         recording: [],
       };
@@ -122,6 +124,7 @@ beforeEach(async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'paxos-tui-outcomes-'));
   Object.assign(world, {
     answerTo: (value: unknown) => value,
+    command: { type: 'ask' },
     onClose: async () => {},
     runCount: 0,
     runMs: 500,
@@ -179,7 +182,7 @@ const from =
     ends[run - first] ?? 'passes';
 
 const cases: [string, (run: number) => End, string, number, RegExp][] = [
-  ['nothing', from(1), 'ok', 0, /no property was violated: tried 1\d\d /],
+  ['nothing', from(1), 'ok', 0, /no property was violated: tried \d{3} /],
   ['a check that gives up', from(20, 'gives up'), 'unknown', 4, /in at least one schedule, it was too much; tried/],
   ['a suspicion whose replay passes', from(20, 'violates'), 'ok', 0, /no property was violated/],
   ['a suspicion whose replay fails', from(20, 'violates', 'violates'), 'WRONG', 1, /n0 violates/],
@@ -223,6 +226,15 @@ test('two clusters that answer the same value are not tested further', async () 
   expect([await grade(['calm', 'hunt']), world.runCount, mark()]).toEqual([4, 0, 'unknown']);
   expect(output).toMatch(/both answered 7: .* left over .* fixed answer\. .* relative path/);
 });
+
+test.each([[null], [-1], [0.5], ['0'], [[0]], [true], [2 ** 31 - 1]])(
+  'the answer %j cannot be left over',
+  async (value) => {
+    Object.assign(world, { endOf: () => 'invents', answerTo: () => value });
+    expect([await hunt(), await grade(), mark()]).toEqual([1, 1, 'WRONG']);
+    expect(output).not.toContain('left over');
+  },
+);
 
 test('an exit in that check is reported, and does not hide the leftovers', async () => {
   Object.assign(world, { endOf: from(-1, 'exits'), answerTo: () => 7 });
@@ -278,7 +290,8 @@ test.each<[End, string, string, RegExp]>([
 
 test.each([
   [100, 'ok', 600],
-  [2_000, 'ok', 100],
+  [1_000, 'ok', 400],
+  [2_000, 'ok', 293],
   [15_000, 'ok', 33],
   [25_000, 'unknown', 17],
 ])('if a schedule takes %i ms, grade says %s after about %i', async (runMs, label, count) => {
@@ -286,6 +299,9 @@ test.each([
   await grade();
   expect(mark()).toBe(label);
   expect(Math.abs(Number(/tried (\d+) /.exec(output)?.[1]) - count)).toBeLessThanOrEqual(1);
+  const [line] = /^ {2}test "hunt": .*/m.exec(output) ?? [''];
+  expect(line.includes('raise --time-limit')).toBe(count < 400);
+  expect(line.includes('docs/grade.md#')).toBe(label === 'ok');
 });
 
 test.each<[string, End[], string, RegExp]>([
@@ -345,6 +361,29 @@ test('a schedule that was shortened to the end does not say otherwise', async ()
   world.endOf = (run) => (run >= 20 ? 'violates' : 'passes');
   await hunt();
   expect(output).toContain('Below is the shortest failing schedule found');
+});
+
+test.each([
+  ['hunt', hunt],
+  ['grade', grade],
+])('%s mentions a kill only if it has outlasted the whole shrinking', async (_, command) => {
+  const mentions = async (endOf: (run: number) => End): Promise<readonly string[]> => {
+    Object.assign(world, { endOf, command: { type: 'kill', node: 'n0' }, runCount: 0, signal: null });
+    output = '';
+    await command();
+    expect(output).toContain('n0 violates');
+    return output.match(/\w+ (?:a|and) kills?\b(?! none)/g) ?? [];
+  };
+  expect(await mentions((run) => (run >= 20 ? 'violates' : 'passes'))).toContain('needs a kill');
+  expect(await mentions(from(20, 'violates', 'violates', 'signal'))).toEqual([]);
+});
+
+test('the link of a pass leads to a heading of the manual', async () => {
+  world.endOf = from(1);
+  await grade();
+  const [, page, anchor] = /see (docs\/\S+)#(\S+)/.exec(output) ?? [];
+  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
+  expect(text.toLowerCase()).toContain(`# ${anchor?.replaceAll('-', ' ')}\n`);
 });
 
 test('the first schedules stop at the time limit, and the search gets its own', async () => {

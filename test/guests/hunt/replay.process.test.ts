@@ -1,4 +1,4 @@
-/** What `hunt --replay` says and exits with, if it finds no violation. */
+/** Which messages `hunt --replay` takes, and what it says and exits with if it finds no violation. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -7,13 +7,17 @@ import { expect, onTestFinished, test } from 'vitest';
 import { run } from '../../cli/program.js';
 
 const counter = fileURLToPath(new URL('fixtures/drifting-counter.mjs', import.meta.url));
+const accepts = fileURLToPath(new URL('fixtures/three-accepts.mjs', import.meta.url));
 
-function replay(steps: readonly string[], ...options: string[]) {
+const replay = (steps: readonly string[], ...options: string[]) =>
+  replayOn(counter, ['cluster nodes=1 workload=g-counter', ...steps], options);
+
+function replayOn(bin: string, lines: readonly string[], options: readonly string[]) {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxos-tui-hunt-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'schedule.txt');
-  writeFileSync(file, ['cluster nodes=1 workload=g-counter', ...steps].join('\n'));
-  return run('hunt', '--bin', counter, '--replay', file, ...options);
+  writeFileSync(file, lines.join('\n'));
+  return run('hunt', '--bin', bin, '--replay', file, ...options);
 }
 
 const additions = Array.from({ length: 20 }, (_, at) => `ask c1->n0 {"type":"add","delta":${2 << at}}`);
@@ -57,4 +61,21 @@ test('a replay that passes with a skipped step does not sound like a fix', async
   const { code, stderr } = await replay([...additions.slice(0, 1), 'restart n0']);
   expect(stderr).toMatch(/skipped 1 of 2 saved steps; .* A program with timers needs several replays/);
   expect(code).toBe(0);
+});
+
+test.each([
+  [['ballot 10, value 2'], 'ballot 10, value 2', 1, []],
+  [['value 2, ballot 10'], 'ballot 10, value 2, isRetry true', 1, []],
+  [['value 1, ballot 9'], 'ballot 9, value 1', 0, []],
+  [[''], 'ballot 9, value 1', 0, []],
+  [['ballot 11', 'ballot 12'], 'ballot 9, value 1', 0, ['took another message of the same type in 2 of 3 saved steps']],
+])('steps that name the accepts %j first take the one with %s', async (named, taken, exitCode, notices) => {
+  const steps = ['ask c1->n0 {"type":"propose","value":1}', ...named.map((words) => `deliver n0->n0 accept ${words}`)];
+  const { code, stdout, stderr } = await replayOn(
+    accepts,
+    ['cluster nodes=1 workload=consensus', ...steps],
+    ['--json'],
+  );
+  expect([code, JSON.parse(stdout).steps[1].command]).toEqual([exitCode, `deliver n0->n0 accept ${taken}`]);
+  expect(stderr.match(/took another[^;]*/g) ?? []).toEqual(notices);
 });

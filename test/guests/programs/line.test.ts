@@ -1,4 +1,5 @@
 /** Distinguishes messages from other lines that a hosted program prints. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseProgramLine } from '../../../src/guests/programs/line.js';
 
@@ -26,4 +27,22 @@ test.each([
   ['{"src":"n7","dest":"c1","body":{}}', 'the field "src" is "n7", but no node or client has that name'],
 ])('%s is not a message: %s', (text, problem) => {
   expect(parseProgramLine(text, isKnown)).toEqual({ ok: false, problem });
+});
+
+test.each([
+  [1_000, { ok: true }],
+  [1_001, { ok: false, problem: 'nested more than 1,000 deep' }],
+])('a line that is nested %i deep', (depth, parsed) => {
+  const list = `${'['.repeat(depth - 2)}${']'.repeat(depth - 2)}`;
+  const line = `{"body":{"text":"\\"${'['.repeat(2_000)}","list":${list}},"src":"n0","dest":"c1"}`;
+  expect(parseProgramLine(line, isKnown)).toMatchObject(parsed);
+});
+
+test('no JSON is taken for other text', () => {
+  fc.assert(
+    fc.property(fc.jsonValue(), fc.constantFrom('', ' ', '\t'), (value, space) => {
+      const line = `${space}${JSON.stringify(value, null, space).replaceAll('\n', ' ')}${space}`;
+      expect(parseProgramLine(line, isKnown)).not.toMatchObject({ problem: 'not JSON' });
+    }),
+  );
 });

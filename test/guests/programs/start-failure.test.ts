@@ -19,7 +19,7 @@ function script(name: string, text: string, mode: number): string {
 const silentProgram = {
   startFailure: null,
   output: { lastErrorLine: () => '' },
-  unfinishedLine: () => '',
+  unfinishedLine: { text: () => '' },
   bufferedOutputHint: () => '',
 } as unknown as Program;
 

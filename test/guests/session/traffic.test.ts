@@ -10,7 +10,7 @@ function toldIn(nodes: number, seconds: readonly Second[], type: (index: number)
   const told = seconds.map(({ requests, ...sent }) => {
     for (let index = 0; index < requests; index++) traffic.countRequest();
     for (const [name, count] of Object.entries(sent)) {
-      for (let index = 0; index < count; index++) traffic.count(name, type(index));
+      for (let index = 0; index < count; index++) traffic.count(name, type(index), 100);
     }
     return traffic.trafficWarning(1_000);
   });
@@ -42,4 +42,13 @@ test('the traffic summary names the most common message type', () => {
   expect(toldIn(25, [second], (index) => index).words).toBe(
     '600 messages a second, while clients send 100 requests a second',
   );
+});
+
+test.each([
+  [40, null],
+  [90, expect.stringContaining('n1 sends 90 messages (9 MB) a second, nearly all "state". That is a lot')],
+])('%i messages of 100 kB in a second', (count, warning) => {
+  const traffic = new TrafficMonitor(3);
+  for (let sent = 0; sent < count; sent++) traffic.count('n1', 'state', 100_000);
+  expect(traffic.trafficWarning(1_000)).toEqual(warning);
 });

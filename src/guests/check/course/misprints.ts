@@ -9,7 +9,7 @@ const outputMistakePatterns: readonly (readonly [RegExp, string])[] = [
   [/^([^\r]*)\r$/, 'with a Windows line ending (\\r\\n). Make your learner end each line with just \\n'],
   [/^\s*(\S+)\s*$/, 'with spaces around the value. Make your learner print the value without spaces'],
   [
-    /(\S+)\s*$/,
+    /(?:^|\s)(\S+)\s*$/,
     'with extra text next to the value. Make your learner print only values on standard output, ' +
       'and everything else on standard error',
   ],
@@ -35,7 +35,7 @@ const mostValuesMatch = (values: readonly string[], pattern: RegExp): boolean =>
   values.filter((value) => pattern.test(value)).length > values.length / 2;
 
 /** Values are bytes, so the pattern spells out the no-break space of UTF-8. */
-const isOnlySpaces = (value: string): boolean => /^(?:[ \t]|\u00c2\u00a0)+\r?$/.test(value);
+const isOnlySpaces = (value: string): boolean => /^[ \t]+\r?$/.test(value.replaceAll('\u00c2\u00a0', ' '));
 
 const formatProblems: readonly FormatProblem[] = [
   {

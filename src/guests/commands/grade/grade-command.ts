@@ -6,6 +6,7 @@ import {
   hostedWorkloads,
   huntFaults,
   outageLimitMs,
+  schedulesWanted,
 } from '../../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host-command.js';
 import { reportIgnoredOptions, unlessWorkload } from '../../../cli/basics/ignored-options.js';
@@ -47,7 +48,7 @@ The test "calm" injects no faults. The tests "delay", "loss", "partition",
 "pause" and "kill" each inject the fault that they are named after.
 
 With -w consensus, the last test is "hunt". It searches as "paxos-tui hunt"
-does, for a minute and until it has tried 100 schedules, on three nodes unless
+does, for a minute and until it has tried ${schedulesWanted} schedules, on three nodes unless
 you give --node-count. If --only names other tests but not "kill", the search
 kills no node.
 

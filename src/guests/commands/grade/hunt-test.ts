@@ -9,7 +9,6 @@ import { writeErrorReason } from '../../../system/line-file.js';
 import { awaitErrorReason, StartError } from '../../../system/system-reason.js';
 import { printable } from '../../../views/words/printable.js';
 import {
-  countKills,
   createProcessorReader,
   type Doubt,
   type FailedOutcome,
@@ -19,17 +18,8 @@ import {
   measureOtherLoad,
 } from '../../hosted.js';
 import { createHuntPlan } from '../hunt.js';
-import {
-  doubtText,
-  failureText,
-  fewSchedules,
-  fewSchedulesText,
-  type HuntedCommand,
-  replayCommand,
-  triedText,
-  unrepeatedText,
-} from '../hunt-words.js';
-import type { HuntFault } from '../../../schema/hosted-settings.js';
+import { doubtText, failureText, type HuntedCommand, replayCommand, triedText, unrepeatedText } from '../hunt-words.js';
+import { type HuntFault, schedulesWanted } from '../../../schema/hosted-settings.js';
 import { type Attempt, type MeasuredAttempt, silentRunOptions, type TestLimits } from './attempt.js';
 
 export type HuntTest = {
@@ -43,8 +33,6 @@ export type HuntTest = {
 };
 
 const searchMs = 60_000;
-/** After its minute, the search goes on until it has tried this many schedules, as far as the time limit allows. */
-const schedulesWanted = 100;
 const schedulesMin = 30;
 const shrinkMsMax = 15_000;
 /** The shrinking ends this much sooner, to leave time for the replays that confirm its result. */
@@ -149,11 +137,18 @@ function attemptFor(outcome: HuntOutcome, test: HuntTest, limits: TestLimits): A
       return attemptOf('not started', outcome.isLate ? 'late' : null, outcome.reason);
     case 'unknown':
       return unknownAttempt(outcome.doubt, outcome.scheduleCount);
-    case 'nothing found': {
-      const warning = outcome.scheduleCount < fewSchedules ? `, but ${fewSchedulesText}` : '';
-      return attemptOf('passed', null, `no property was violated: ${triedText(outcome.scheduleCount)}${warning}`);
-    }
+    case 'nothing found':
+      return attemptOf('passed', null, passText(outcome.scheduleCount));
   }
+}
+
+function passText(scheduleCount: number): string {
+  const shortfall =
+    scheduleCount < schedulesWanted ? `; the time was too short for ${schedulesWanted}, so raise --time-limit` : '';
+  return (
+    `no property was violated: ${triedText(scheduleCount)}${shortfall}. ` +
+    'A search can miss ordinary bugs: see docs/grade.md#what-to-read-the-code-for'
+  );
 }
 
 function unknownAttempt(doubt: Doubt, scheduleCount: number): Attempt {
@@ -168,12 +163,11 @@ function unknownAttempt(doubt: Doubt, scheduleCount: number): Attempt {
 
 /** Saves the schedule and its recording. */
 function failedAttempt(outcome: FailedOutcome, test: HuntTest, limits: TestLimits): Attempt {
-  const { schedule: found, isShrunk, scheduleCount } = outcome;
+  const { schedule: found, needsKill, scheduleCount } = outcome;
   const { property, text } = found.failure;
-  const kill = isShrunk ? 'the schedule needs a kill' : 'the schedule has a kill, and was not fully shortened';
   const reason = [
     text,
-    ...(countKills(found) > 0 ? [kill] : []),
+    ...(needsKill ? ['the schedule needs a kill'] : []),
     ...(found.isReplayed ? [] : [unrepeatedText]),
     triedText(scheduleCount),
   ].join('; ');

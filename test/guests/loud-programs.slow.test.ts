@@ -1,0 +1,64 @@
+/** Programs that print too much get a result with its cause, in `hunt`, `grade` and `host`. */
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { createTemporaryFolder, run } from '../cli/program.js';
+
+const loud = new URL('fixtures/loud.mjs', import.meta.url);
+const bin = fileURLToPath(loud);
+const ask = 'ask c1->n0 {"type":"propose","value":0}';
+const waits: readonly string[] = Array(5_000).fill('wait');
+
+function replay(way: string, steps: readonly string[]) {
+  const file = path.join(createTemporaryFolder(), 'schedule.txt');
+  writeFileSync(file, ['cluster nodes=1 workload=consensus', ...steps].join('\n'));
+  return run('hunt', '--bin', bin, '--replay', file, '--', ...way.split(' '));
+}
+
+test.each([
+  ['long-line 5000000', 1, /no "dest"\. The line was: \{"state":"x{190}\.\.\.\n/],
+  ['endless-line', 1, /well-formed is violated: n0 printed a line of more than 8 MiB/],
+  ['deep-message', 1, /nested more than 1,000 deep/],
+  ['many-lines', 1, /^# and \d+ more lines$/m],
+  ['large-messages', 3, /more than 64 MiB of messages were in flight/],
+  ['many-answers 10000', 3, /in one schedule took more than 128 MiB/],
+])('hunt ends a schedule of the program %s', async (way, exitCode, cause) => {
+  const { code, stdout, stderr } = await replay(way, [ask, ...waits]);
+  if (exitCode === 1) expect(stdout.length).toBeLessThan(100_000);
+  expect([code, cause.test(stdout + stderr)], stderr).toEqual([exitCode, true]);
+});
+
+test('large messages that are delivered or lost are no flood', async () => {
+  const steps = ['deliver', 'lose'].flatMap((how) =>
+    Array(17)
+      .fill([ask, `${how} n0->n0 state`])
+      .flat(),
+  );
+  const { code, stderr } = await replay('long-message 4000000', steps);
+  expect([code, stderr]).toEqual([0, 'paxos-tui: no property was violated this time\n']);
+});
+
+test('grade marks each of them, and goes on to the next', async () => {
+  const folder = createTemporaryFolder();
+  const files = ['long-line', 'endless-line', 'large-messages'].map((way) => {
+    const file = path.join(folder, `${way}.mjs`);
+    const code = `process.argv.push('${way}', '500000'); await import('${loud}');`;
+    writeFileSync(file, `#!${process.execPath}\n${code}`, { mode: 0o755 });
+    return file;
+  });
+  const options = ['--only', 'hunt', '--node-count', '1', '--seed', '1', '--recordings', folder];
+  const { code, stdout } = await run('grade', '-w', 'consensus', ...files, ...options);
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/long-line.mjs +WRONG.*\n\S+ +WRONG.*\n\S+ +unknown/)]);
+  expect(stdout).toMatch(/not a valid JSON message.*a line of more than 8 MiB.*64 MiB of messages were in flight/s);
+});
+
+test.each([
+  ['endless-line', 1, /n0: no line break in 64 MiB/],
+  ['deep-message', 1, /n0: nested more than 1,000 deep/],
+  ['odd-type', 0, /safety holds/],
+])('host judges the program %s', async (way, exitCode, cause) => {
+  const options = ['-w', 'consensus', '--headless', '--node-count', '1', '--latency', '1', '--time-limit', '1'];
+  const { code, stdout } = await run('host', '--bin', bin, ...options, '--', way);
+  expect([code, stdout]).toEqual([exitCode, expect.stringMatching(cause)]);
+});
