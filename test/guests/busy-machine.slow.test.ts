@@ -108,6 +108,12 @@ test('a run without a result is extended only if other software keeps the machin
   expect(await courseNotesOf(0.1)).not.toContainEqual(further);
 });
 
+test('a run is not extended for answers that are lost in a line that is too long', async () => {
+  const notes = await notesUntilFinished(await hostMisfit('swallows', 0.9));
+  expect(notes).toContainEqual(expect.stringContaining('a line of more than 8 MiB'));
+  expect(notes).not.toContainEqual(expect.stringContaining('extending the run'));
+});
+
 test('on a busy machine, the warning names the node that does not answer, which may also hang', async () => {
   const cluster = await hostMisfit('says-nobody', 0.99);
   onTestFinished(() => cluster.close());

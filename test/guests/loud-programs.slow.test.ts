@@ -36,7 +36,7 @@ test('large messages that are delivered or lost are no flood', async () => {
       .flat(),
   );
   const { code, stderr } = await replay('long-message 4000000', steps);
-  expect([code, stderr]).toEqual([0, 'paxos-tui: no property was violated this time\n']);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('no property was violated this time')]);
 });
 
 test('grade marks each of them, and goes on to the next', async () => {

@@ -43,6 +43,11 @@ export class SilenceDetector {
     this.#lastOutputMs = performance.now();
   }
 
+  /** Says that the program was awake because it prints, which is no sign that it busy-polls. */
+  expectMoreOutput(): void {
+    this.#hardlySleeps = false;
+  }
+
   /** Resolves once the program is idle and we have read all of its output, or once `isDone` returns true. */
   async waitForSilence(isDone: () => boolean): Promise<void> {
     const sinceMs = performance.now();

@@ -379,5 +379,5 @@ function readLines(
   });
   // Ignore read errors. The exit of the process is reported separately.
   stream.on('error', () => {});
-  return { text: restText, byteCount: () => restBytes };
+  return { text: restText, byteCount: () => (isSkipping ? 0 : restBytes) };
 }
