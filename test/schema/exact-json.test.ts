@@ -23,7 +23,7 @@ test('long integers that differ by one stay different', () => {
   expect(parseExactJson('9007199254740992')).not.toBe(parseExactJson('9007199254740993'));
 });
 
-test.each(['x', '\\"'])('a long integer is found behind a string of 8 million times %s', { tags: 'slow' }, (part) => {
-  const parsed = parseExactJson(`["${part.repeat(8e6)}",9007199254740993]`) as readonly unknown[];
+test.each(['x', '\\"'])('a long integer is found behind a string of 20 million times %s', { tags: 'slow' }, (part) => {
+  const parsed = parseExactJson(`["${part.repeat(2e7)}",9007199254740993]`) as readonly unknown[];
   expect(stringifyExactJson(parsed[1])).toBe('9007199254740993');
 });
