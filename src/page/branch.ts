@@ -38,7 +38,7 @@ export function branchOf(whatIf: WhatIf, wanted: readonly Change[]): Branched {
   const changes = made.map(({ change }, index) => ({
     change,
     row: story.rowAt(events[index] ?? 0),
-    sentence: messageSentence(change, story),
+    sentence: changeSentence(change, story),
   }));
   const { label } = story.diagramNames;
   const parts = made.map(({ change }) => {
@@ -75,9 +75,12 @@ function eventShowing({ change, recordCount }: MadeChange, records: readonly Tra
   return recordCount + 1 + (change.verb === 'drop' ? later.findLastIndex(isReport) : later.findIndex(isReport));
 }
 
-function messageSentence(change: Change, { feed, diagramNames }: RunStory): string | null {
-  if (!('message' in change)) return null;
+function changeSentence(change: Change, { feed, diagramNames }: RunStory): string | null {
   const { label } = diagramNames;
+  // The trace's sentence lists all faults of the network, and not what has changed.
+  if (change.verb === 'cut-off') return `You cut ${label(change.node)} off from the network.`;
+  if (change.verb === 'heal') return `You connected ${label(change.node)} to the network again.`;
+  if (!('message' in change)) return null;
   const sent = feed.messages.messages.find(({ key }) => isSameMessageKey(key, change.message));
   const verb = change.verb === 'drop' ? 'dropped' : 'duplicated';
   const words = sent === undefined ? '' : `: ${messageWords(sent.message, diagramNames)}`;

@@ -4,6 +4,7 @@
  * of the recording that the replay reproduces exactly.
  */
 import { createExpectation } from '../checker/expectation.js';
+import { isSameMessageKey } from '../faults/held-messages.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { labelOf } from '../paxos/configuration.js';
 import type { MessageKey } from '../paxos/node-runner.js';
@@ -90,7 +91,7 @@ function makeChanges(start: () => Replay, changes: readonly Change[]): Changed {
     const answer = replay.make(change);
     if (answer.ok) continue;
     // The picture draws a message until the step that handles it is on disk. By then it has left the network.
-    const arrival = 'message' in change ? replay.arrivalOf(change.message, change.node) : undefined;
+    const arrival = 'message' in change ? replay.arrivalOf(change.message, change) : undefined;
     if (arrival === undefined) return answer;
     const { made, configuration } = replay;
     if (arrival < (last?.worldEvents ?? 0)) {
@@ -133,8 +134,8 @@ export class Replay {
   readonly #preset: Preset;
   /** The keys of all messages that have left their sender. A planned crash can keep one that the trace shows. */
   readonly #sent = new Set<string>();
-  /** The newest arrival of each message. */
-  readonly #arrivals = new Map<string, Arrival>();
+  /** The arrivals of each message's copies, in order. */
+  readonly #arrivals = new Map<string, readonly Arrival[]>();
 
   constructor(run: RunStartRecord, pace: Preset['pace']) {
     this.#preset = { ...run.preset, pace };
@@ -209,21 +210,24 @@ export class Replay {
 
   make(change: Change, isBeforeArrival = false): SessionAnswer {
     const place = { worldEvents: this.world.eventCount(), recordCount: this.records.length };
-    const answer = this.#answer(change);
+    const answer = this.#answer(change, isBeforeArrival);
     if (answer.ok) this.made.push({ change, ...place, isBeforeArrival });
     return answer;
   }
 
-  /** Returns the number of the world's events before the message arrived at `to`, if it has. */
-  arrivalOf(message: MessageKey, to: NodeId): number | undefined {
-    const arrival = this.#arrivals.get(messageKeyText(message));
-    return arrival?.to === to ? arrival.worldEvents : undefined;
+  /** Returns the number of the world's events before `node` got the first copy that it has not handled by `event`. */
+  arrivalOf(message: MessageKey, { node, event }: Change): number | undefined {
+    const handled = this.records
+      .slice(0, event)
+      .filter((record) => record.kind === 'step' && record.cause !== null && isSameMessageKey(record.cause, message));
+    const arrival = this.#arrivals.get(messageKeyText(message))?.[handled.length];
+    return arrival?.to === node ? arrival.worldEvents : undefined;
   }
 
   /** Returns why a message that the picture shows at this moment cannot be changed, or null if it can. */
   whyMessageIsFixed({ key, to, state, fate }: Flight, { event, cluster }: PastMoment): string | null {
     const receiver = labelOf(this.configuration, to);
-    const arrival = this.#arrivals.get(messageKeyText(key));
+    const arrival = this.#arrivals.get(messageKeyText(key))?.at(-1);
     const node = cluster.nodes.get(to);
     if (node === undefined || !isAlive(node)) return `${receiver} is down, so this message reaches nobody`;
     if (fate.end === 'no receiver' || (arrival?.wasDown === true && arrival.recordCount < event))
@@ -232,7 +236,7 @@ export class Replay {
     return this.#sent.has(messageKeyText(key)) ? null : 'its sender crashes before this message leaves';
   }
 
-  #answer(change: Change): SessionAnswer {
+  #answer(change: Change, isBeforeArrival: boolean): SessionAnswer {
     const { world } = this;
     // One event of the world may write a step, and then the planned crash that the step leads to.
     const isCrash = (record: TraceRecord): boolean =>
@@ -244,11 +248,12 @@ export class Replay {
       return requestRejected(`${labelOf(this.configuration, change.node)} crashes at this moment anyway`);
     if (!('message' in change)) return answerRequest(world, this.#preset, requestsByVerb[change.verb](change.node));
     const { node, message, verb } = change;
-    const changeCopy = (): boolean =>
-      releaseHeldMessage(world.nodes, node, message, verb) || world.pause.release(node, message, verb);
-    if (changeCopy()) {
-      // A duplicated message is lost only with its last copy.
-      while (verb === 'drop' && changeCopy());
+    const changeHeld = (): boolean => releaseHeldMessage(world.nodes, node, message, verb);
+    const changeFlying = (): boolean => world.pause.release(node, message, verb);
+    // A duplicated message is lost only with all its copies, of which the receiver may have one already.
+    const isLate = verb === 'drop' && !isBeforeArrival && this.arrivalOf(message, change) !== undefined;
+    if (changeHeld() || (!isLate && changeFlying())) {
+      while (verb === 'drop' && (changeHeld() || changeFlying()));
       return requestAccepted;
     }
     return requestRejected(`no such message is on its way to ${labelOf(this.configuration, node)}`);
@@ -260,7 +265,8 @@ export class Replay {
     if (datagram !== null) {
       const { key, to } = datagram;
       const counts = { worldEvents: world.eventCount(), recordCount: records.length };
-      this.#arrivals.set(messageKeyText(key), { ...counts, to, wasDown: isDown(world.nodes, to) });
+      const earlier = this.#arrivals.get(messageKeyText(key)) ?? [];
+      this.#arrivals.set(messageKeyText(key), [...earlier, { ...counts, to, wasDown: isDown(world.nodes, to) }]);
     }
     return world.advance();
   }

@@ -65,8 +65,8 @@ function messageChange(story: RunStory, row: number, text: string, verb: 'drop' 
   return { event: momentAt(story, row).event, verb, node: flight.to, message: flight.key };
 }
 
-async function openedRun2() {
-  const records = await simulatedRecords('run2');
+async function openedRun2(seed = 1) {
+  const records = await simulatedRecords('run2', seed);
   const story = runStoryOf(records);
   return { records, story, row: openingRowOf(story), whatIf: whatIfIn(records) };
 }
@@ -155,13 +155,30 @@ test('a message that its receiver already has is dropped just before its arrival
   expect(branch.replay.whyMessageIsFixed(flight, momentAt(branch.story, branch.row))).toMatch(/already lost/);
 });
 
-test('a drop takes all copies of a message', async () => {
-  const { story, row, whatIf } = await openedRun2();
-  const duplicate = messageChange(story, row, 'p0 to a4', 'duplicate');
-  const branch = branchWith(whatIf, [duplicate, messageChange(story, row, 'p0 to a4', 'drop')]);
-  const { flight } =
-    messagesAt(branch.story, branch.row).find(({ text }) => text.startsWith('p0 to a4')) ?? expect.fail();
-  expect([flight.state, branch.story.arrivalOf(flight)]).toEqual(['lost', null]);
+test.each(['p0 to a3', 'p1 to a4'])('a drop takes all copies of %s, also those that have arrived', async (text) => {
+  const { story, whatIf } = await openedRun2(4);
+  const duplicate = messageChange(story, story.rowAt(176), text, 'duplicate');
+  const doubled = branchWith(whatIf, [duplicate]);
+  const flightIn = (branch: Branch, row: number) =>
+    messagesAt(branch.story, row).find((each) => each.text.startsWith(text))?.flight;
+  let row = doubled.row;
+  do {
+    const branch = branchWith(whatIf, [duplicate, messageChange(doubled.story, row, text, 'drop')]);
+    const flight = flightIn(branch, branch.row) ?? expect.fail('a copy has arrived');
+    expect([flight.state, branch.story.arrivalOf(flight)]).toEqual(['lost', null]);
+  } while (flightIn(doubled, ++row)?.copies === 2);
+});
+
+test('the sentence after a change of the network names the node', async () => {
+  const { whatIf } = await openedRun2();
+  const { changes } = branchWith(whatIf, [
+    { ...kill(3, 180), verb: 'cut-off' },
+    { ...kill(3, 190), verb: 'heal' },
+  ]);
+  expect(changes.map(({ sentence }) => sentence)).toEqual([
+    'You cut a3 off from the network.',
+    'You connected a3 to the network again.',
+  ]);
 });
 
 test('a change of a message cannot go back before an earlier change', async () => {
