@@ -3,7 +3,8 @@ import { subject, type Violation } from '../checker/verdict/verdict.js';
 import { type Decree, decreeNumber, isSameBallot } from '../paxos/ballot.js';
 import type { Message } from '../paxos/message.js';
 import type { StepRecord } from '../schema/trace.js';
-import { ballotsInMessage, decreeRangeOf } from '../views/diagram/row-text.js';
+import { ballotsInMessage } from '../views/diagram/row-text.js';
+import { decreeRangeOf } from '../views/trace/messages.js';
 
 /** Returns the first slot or decree that the violation's evidence names, or null. */
 export function reportedDecreeOf({ evidence }: Violation): Decree | null {

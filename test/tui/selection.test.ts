@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { selectedMessage } from '../../src/tui/state/selected-message.js';
 import { requestRejected, type Session } from '../../src/schema/session.js';
-import { decreeOfMessage } from '../../src/views/diagram/row-text.js';
+import { decreeOfMessage } from '../../src/views/trace/messages.js';
 import { factsOf, feedAt, press, stateAt } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 import { openRun, type User } from './try-user.js';

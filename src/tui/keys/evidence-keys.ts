@@ -1,7 +1,7 @@
 /** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
-import { decreeOfMessage } from '../../views/diagram/row-text.js';
+import { decreeOfMessage } from '../../views/trace/messages.js';
 import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
 import { isSlotChosen, isSlotPaneFocused, noSlotText, slotToExplain } from '../panes/slot-pane.js';

@@ -3,12 +3,12 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import { parseTextFilter } from '../words/text-filter.js';
-import { type Ballot, type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
+import type { Ballot, NodeId } from '../../paxos/ballot.js';
 import { labelOf, wordingOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import { messageName, isRoutineMessage } from '../words/message-words.js';
-import type { MessageState, MessageView } from '../trace/messages.js';
+import { decreeRangeOf, type MessageState, type MessageView } from '../trace/messages.js';
 import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
 import type { ClusterChange } from '../trace/turning-points.js';
@@ -263,28 +263,6 @@ function isRowAboutDecree({ turningPoint, messages }: DiagramRow, decree: number
     const slots = decreeRangeOf(message);
     return slots !== null && decree >= slots.first && decree < slots.first + slots.count;
   });
-}
-
-/** Returns the range of decrees or slots that a message is about, or null. */
-export function decreeRangeOf(message: Message): { readonly first: number; readonly count: number } | null {
-  switch (message.type) {
-    case 'slot-accept':
-      return { first: message.first, count: message.values.length };
-    case 'slot-accepted':
-      return { first: message.first, count: message.count };
-    case 'broadcast-accepted':
-      return { first: message.first, count: message.digests.length };
-    case 'decisions':
-      return { first: message.first, count: message.proposals.length };
-    default:
-      return 'decree' in message ? { first: message.decree, count: 1 } : null;
-  }
-}
-
-/** The first decree or slot that a message is about; null if there is none. */
-export function decreeOfMessage(message: Message): Decree | null {
-  const range = decreeRangeOf(message);
-  return range && decreeNumber(range.first);
 }
 
 export function ballotsInMessage(message: Message): readonly Ballot[] {

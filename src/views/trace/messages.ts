@@ -9,6 +9,7 @@ import {
   type Decree,
   formatBallot,
   type NodeId,
+  decreeNumber,
 } from '../../paxos/ballot.js';
 import { ballotFormatterOf } from '../../paxos/configuration.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
@@ -343,4 +344,26 @@ function answeredLogBallot(message: Message): Ballot | null {
     message.type === 'slot-rejected' ||
     message.type === 'replica-status';
   return isAnswer ? message.ballot : null;
+}
+
+/** Returns the range of decrees or slots that a message is about, or null. */
+export function decreeRangeOf(message: Message): { readonly first: number; readonly count: number } | null {
+  switch (message.type) {
+    case 'slot-accept':
+      return { first: message.first, count: message.values.length };
+    case 'slot-accepted':
+      return { first: message.first, count: message.count };
+    case 'broadcast-accepted':
+      return { first: message.first, count: message.digests.length };
+    case 'decisions':
+      return { first: message.first, count: message.proposals.length };
+    default:
+      return 'decree' in message ? { first: message.decree, count: 1 } : null;
+  }
+}
+
+/** The first decree or slot that a message is about; null if there is none. */
+export function decreeOfMessage(message: Message): Decree | null {
+  const range = decreeRangeOf(message);
+  return range && decreeNumber(range.first);
 }
