@@ -1,5 +1,6 @@
 /** What lost disks mean for a cluster. The question before a wipe, the Try row, H and the checker's obstacle ask here. */
-import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import { isHosted, singleDecreeQuorums } from '../../paxos/configuration.js';
+import type { ClusterLayout } from '../../paxos/layout.js';
 import {
   type ClusterView,
   currentConfiguration,
@@ -22,7 +23,9 @@ export type DiskLoss = {
 
 /** Returns null if no node has lost its say. With `wiping`, tells what would be if that node lost its disk too. */
 export function diskLossOf(cluster: ClusterView, wiping?: NodeView): DiskLoss | null {
-  const { logView, nodes } = cluster;
+  const { logView, nodes, preset } = cluster;
+  // What another's program does without its disk is up to that program.
+  if (preset === null || isHosted(preset.configuration)) return null;
   const isWiping = ({ node }: NodeView): boolean => node === wiping?.node;
   const [first, ...others] = [...nodes.values()].filter(
     (node) => hasLostVote(node, cluster) || (isWiping(node) && hasSay(node, cluster)),
@@ -30,10 +33,10 @@ export function diskLossOf(cluster: ClusterView, wiping?: NodeView): DiskLoss | 
   const lost: DiskLoss['nodes'] | null = first === undefined ? null : [first, ...others];
   // Without a disk, what a node has stored ends with its process.
   const kept = [...nodes.values()].filter(
-    (node) => !isWiping(node) && (cluster.preset?.storage !== 'memory' || node.exitReason === null),
+    (node) => !isWiping(node) && (preset.storage !== 'memory' || node.exitReason === null),
   );
   const left = kept.filter((node) => !lost?.includes(node));
-  if (lost !== null && !isQuorum(left, cluster)) return { nodes: lost, outlook: 'too-few' };
+  if (lost !== null && !isQuorum(left, preset.configuration, cluster)) return { nodes: lost, outlook: 'too-few' };
   const seed = [...nodes.values()].find(
     ({ node, roles }) => roles.includes('replica') && node === logView?.settings.members[0],
   );
@@ -51,12 +54,11 @@ const membersOf = (log: LogClusterView): readonly number[] =>
 const hasSay = ({ node, roles }: NodeView, { logView }: ClusterView): boolean =>
   logView === null ? roles.includes('acceptor') || roles.includes('proposer') : membersOf(logView).includes(node);
 
-function isQuorum(left: readonly NodeView[], { preset, logView }: ClusterView): boolean {
-  if (preset === null) return false;
+function isQuorum(left: readonly NodeView[], configuration: ClusterLayout, { logView }: ClusterView): boolean {
   const countOf = (ids: readonly number[]): number => left.filter(({ node }) => ids.includes(node)).length;
   if (logView === null) {
-    const { proposers, acceptors } = preset.configuration;
-    const { phase1, phase2 } = singleDecreeQuorums(preset.configuration);
+    const { proposers, acceptors } = configuration;
+    const { phase1, phase2 } = singleDecreeQuorums(configuration);
     return countOf(proposers) > 0 && countOf(acceptors) >= Math.max(phase1, phase2);
   }
   const { phase1, phase2 } = currentConfiguration(logView)?.quorums ?? logView.settings.quorums;
@@ -64,10 +66,13 @@ function isQuorum(left: readonly NodeView[], { preset, logView }: ClusterView): 
   return countOf(membersOf(logView)) >= (left.some(({ isLeader }) => isLeader) ? phase2 : Math.max(phase1, phase2));
 }
 
-/** Whether the list of members is on one of these nodes or on its way, or a new one can be made all the same. */
-function mayKnowMembers(kept: readonly NodeView[], { preset, activity }: ClusterView): boolean {
+/** Whether the list of members has served an election, is on one of these nodes or on its way, or can be made anew. */
+function mayKnowMembers(kept: readonly NodeView[], { preset, activity, logView }: ClusterView): boolean {
   // Counts do not show the configurations.
   if (preset?.trace === 'counters' || preset?.quirks?.includes('founds-twice') === true) return true;
+  // A list that has been made may be on its way unseen.
+  const seesMessages = activity !== null && preset?.trace !== 'decisions';
+  if (logView?.ballot != null || (!seesMessages && logView?.configurations[0] !== undefined)) return true;
   return (
     kept.some(({ replica, promisedBallot }) => replica?.configurationNumber != null || promisedBallot !== null) ||
     [...(activity?.flights() ?? [])].some(({ message, copies }) => copies > 0 && message.type === 'join-reply')
