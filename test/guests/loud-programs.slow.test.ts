@@ -29,6 +29,11 @@ test.each([
   expect([code, cause.test(stdout + stderr)], stderr).toEqual([exitCode, true]);
 });
 
+test('hunt does not wait for the end of a line that grows slowly', async () => {
+  const { code, stderr } = await replay('dots', [ask]);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('no property was violated this time')]);
+});
+
 test('large messages that are delivered or lost are no flood', async () => {
   const steps = ['deliver', 'lose'].flatMap((how) =>
     Array(17)
