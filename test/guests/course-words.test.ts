@@ -33,6 +33,10 @@ describe('each program gets its author’s file with other addresses and ports, 
     expect(missingRoles(defaultConf)).toEqual([]);
     expect(missingRoles('clients 239.0.0.1 5000\nlearner 239.0.0.1 1')).toEqual(['proposers', 'acceptors']);
   });
+
+  test('two million blank lines, which would take an hour in quadratic time, are passed over', () => {
+    expect(missingRoles(`${'\n'.repeat(2e6)}#\n \t${defaultConf}`)).toEqual([]);
+  });
 });
 
 describe('the edition of 2025 gets the file that its harness writes', () => {

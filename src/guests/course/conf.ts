@@ -15,7 +15,9 @@ export const defaultConf = [
   '',
 ].join('\n');
 
-const roleLinePattern = /^(\s*(client|proposer|acceptor|learner)s?[\s=]+)\d+\.\d+\.\d+\.\d+([\s:]+)\d+/gim;
+/** The indentation has no line breaks, since many blank lines would then take quadratic time. */
+const roleLinePattern =
+  /^([^\S\r\n\u2028\u2029]*(client|proposer|acceptor|learner)s?[\s=]+)\d+\.\d+\.\d+\.\d+([\s:]+)\d+/gim;
 
 /** Returns the roles that lack an address line in the paxos.conf `text`. */
 export function missingRoles(text: string): readonly GroupName[] {
