@@ -116,6 +116,14 @@ inPrivate.concurrent('the mistake of an incorrect program is reported', () => {
     expect(code).toBe(expected);
   });
 
+  test('a learner that prints many short lines is ignored after the limit', async () => {
+    const program = start([...wordsFor(folderOf('many-lines')), '--log-level', 'warning', '--time-limit', '500']);
+    await program.waitFor(/l1 printed far more than the clients submit/);
+    program.kill('SIGINT');
+    await program.exit;
+    expect(program.stdout().match(/printed far more/g)).toHaveLength(1);
+  });
+
   test('unflushed output is reported during the run, and the warning is withdrawn when it arrives', async () => {
     const flushFile = path.join(folder, 'flush');
     const programs = folderOf(`hoards until ${flushFile}`, 'prints late');

@@ -7,6 +7,8 @@ import { simulatedOperationsMax } from '../../src/sim/seeds/size-limit.js';
 import { arrowsMax, shivizEventsMax } from '../../src/views/diagram/export-formats.js';
 import { eventsMax, runsMax, stepsMax } from '../../src/cli/scenarios/lecture.js';
 import { delayMaxMs } from '../../src/faults/grammar/fault-grammar.js';
+import { heldMessagesMax } from '../../src/faults/held-messages.js';
+import { queuedBytesMax, queuedDatagramsMax, waitingBytesMax } from '../../src/guests/course/frames.js';
 import { clientCountMax } from '../../src/guests/commands/host.js';
 import { testCountMax } from '../../src/guests/commands/maelstrom-options.js';
 import { delayedMessagesMax, inFlightMebibytesMax } from '../../src/guests/clients/network.js';
@@ -74,6 +76,8 @@ const limits = {
   'a message of a hosted program': `nested ${count(lineNestingMax)} deep; ${count(recordedBodyLengthMax)} characters on the screen and in a recording`,
   'what hosted programs keep in one key-value service': `${storeMebibytesMax} MiB`,
   "what a course's learner prints beyond the submitted values": `${count(surplusLinesMax)} lines or ${surplusMebibytesMax} MiB`,
+  'messages that a fault holds back for one hosted program': `${count(heldMessagesMax)} or ${inFlightMebibytesMax} MiB`,
+  'unread datagrams of a course': `${count(queuedDatagramsMax)} or ${queuedBytesMax / 2 ** 20} MiB for one program; ${waitingBytesMax / 2 ** 20} MiB on the way to or from paxos-tui`,
   '**Clusters**': '',
   'nodes of one role in a preset': `${nodesPerRoleMax}; in a broadcast ${idInGroupMax}`,
   'nodes of one role in a scenario': `${scenarioNodesPerRoleMax}; in a broadcast ${idInGroupMax}; in a log ${scenarioReplicasMax} replicas and ${count(scenarioClientsMax)} clients`,

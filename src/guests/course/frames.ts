@@ -48,6 +48,9 @@ export type RelayEvent =
 
 /** If this much is unread in a pipe to or from the relay, further datagrams are lost, as in a full socket. */
 export const waitingBytesMax = 16 * 2 ** 20;
+/** The relay keeps this much for a program that does not read. Further datagrams are lost. */
+export const queuedDatagramsMax = 20_000;
+export const queuedBytesMax = 64 * 2 ** 20;
 
 const frameKinds = { text: 0, datagram: 1 } as const;
 /**

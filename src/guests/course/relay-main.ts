@@ -17,6 +17,8 @@ import {
   relayAddressOf,
   type RelayCommand,
   type RelayedDatagram,
+  queuedBytesMax,
+  queuedDatagramsMax,
   type RelayEvent,
   textFrame,
   waitingBytesMax,
@@ -63,8 +65,6 @@ const socketCapacityMax = 60;
 const socketBufferBytesMax = 100_000;
 /** Even a tiny datagram takes up this many bytes of a socket's receive buffer. */
 const datagramBytesMin = 768;
-const queuedDatagramsMax = 20_000;
-const queuedBytesMax = 64 * 2 ** 20;
 
 const programs = new Map<NodeId, RelayedProgram>();
 /**
