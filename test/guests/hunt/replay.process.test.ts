@@ -65,7 +65,8 @@ test('a replay that passes with a skipped step does not sound like a fix', async
 
 test.each([
   [['ballot 10, value 2'], 'ballot 10, value 2', 1, []],
-  [['value 2, ballot 10'], 'ballot 10, value 2, isRetry true', 1, []],
+  [['value 2, ballot 10'], 'ballot 10, value 2, tag "\\x7f"', 1, []],
+  [['ballot 10, value 2, tag "\\x7f"'], 'ballot 10, value 2, tag "\\x7f"', 1, []],
   [['value 1, ballot 9'], 'ballot 9, value 1', 0, []],
   [[''], 'ballot 9, value 1', 0, []],
   [['ballot 11', 'ballot 12'], 'ballot 9, value 1', 0, ['took another message of the same type in 2 of 3 saved steps']],
