@@ -29,8 +29,8 @@ test.each([
   expect([code, cause.test(stdout + stderr)], stderr).toEqual([exitCode, true]);
 });
 
-test('hunt does not wait for the end of a line that grows slowly', async () => {
-  const { code, stderr } = await replay('dots', [ask]);
+test.each(['dots', 'heartbeats'])('hunt does not wait for the end of the %s of a program that polls', async (way) => {
+  const { code, stderr } = await replay(way, [ask]);
   expect([code, stderr]).toEqual([0, expect.stringContaining('no property was violated this time')]);
 });
 
