@@ -29,6 +29,11 @@ test.each([
   expect([code, cause.test(stdout + stderr)], stderr).toEqual([exitCode, true]);
 });
 
+test.each(['dots', 'heartbeats'])('hunt does not wait for the end of the %s of a program that polls', async (way) => {
+  const { code, stderr } = await replay(way, [ask]);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('no property was violated this time')]);
+});
+
 test('large messages that are delivered or lost are no flood', async () => {
   const steps = ['deliver', 'lose'].flatMap((how) =>
     Array(17)
