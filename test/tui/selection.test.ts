@@ -11,6 +11,12 @@ const open = (name = 'replicas') => openRun(name, { isWhole: true });
 const keysOf = (...names: readonly string[]) =>
   names.map((name) => ({ type: 'key', name, text: name.length === 1 ? name : null }) as const);
 
+test('y explains the newest slot while the list of slots follows the run', async () => {
+  const { store } = await open();
+  store.handleKeyPresses(keysOf('4', 'y'));
+  expect(store.state.overlay).toMatchObject({ type: 'certificate', decree: 3 });
+});
+
 describe('under a filter', () => {
   test.each([
     ['y', { type: 'certificate', decree: 1 }],

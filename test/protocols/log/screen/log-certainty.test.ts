@@ -27,7 +27,6 @@ describe('why a slot was decided', () => {
 
   test.each([
     ['of the slot that is chosen in the slot view', stateAt(100, 30), 1, ['4', 'y'], 1],
-    ['of the newest slot where none is chosen', stateAt(100, 30), null, ['4', 'y'], 5],
     ['of the slot whose page is open', stateAt(100, 30), 0, ['4', 'enter', 'y'], 0],
     ['of the last slot that the selected replica executed', stateAt(100, 30, { selected: r1 }), null, ['y'], 5],
   ])('y shows the certificate %s', (_, state, selectedSlot, keys, slot) => {
