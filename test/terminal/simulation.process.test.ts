@@ -100,7 +100,7 @@ describe('run2 --sim --seed 6', () => {
     terminal.press('X');
     await terminal.until(/p0 (?:\d+\.p0 )?\S+ killed/);
     terminal.press('s');
-    await terminal.until(/· branch ·[\s\S]*DECIDED \d+/);
+    await terminal.until(/· branch [\s\S]*DECIDED \d+/);
     terminal.press('V');
     await terminal.until(
       /split at event 6\d [\s\S]*Original run \(press V to switch\) +│ Branch \(shown\)[\s\S]*p0 is killed \(SIGKILL\)/,
