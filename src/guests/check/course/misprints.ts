@@ -2,14 +2,16 @@
 import { formatList } from '../../../views/words/words.js';
 import type { ValueFile } from './checks.js';
 
+// The patterns have xx* for x+, which overflows the stack on a line of megabytes if V8 does not optimise it.
+
 /** Frequent mistakes in printed lines, each with advice. The first pattern that matches is used. */
 const outputMistakePatterns: readonly (readonly [RegExp, string])[] = [
   [/^b(?:'(.*)'|"(.*)")\r?$/, 'which is a Python bytes object. Make your learner print value.decode() instead'],
   [/^(?:'(.*)'|"(.*)")\r?$/, 'with quotes around the value. Make your learner print the value without quotes'],
   [/^([^\r]*)\r$/, 'with a Windows line ending (\\r\\n). Make your learner end each line with just \\n'],
-  [/^\s*(\S+)\s*$/, 'with spaces around the value. Make your learner print the value without spaces'],
+  [/^\s*(\S\S*)\s*$/, 'with spaces around the value. Make your learner print the value without spaces'],
   [
-    /(?:^|\s)(\S+)\s*$/,
+    /(?:^|\s)(\S\S*)\s*$/,
     'with extra text next to the value. Make your learner print only values on standard output, ' +
       'and everything else on standard error',
   ],
@@ -35,7 +37,7 @@ const mostValuesMatch = (values: readonly string[], pattern: RegExp): boolean =>
   values.filter((value) => pattern.test(value)).length > values.length / 2;
 
 /** Values are bytes, so the pattern spells out the no-break space of UTF-8. */
-const isOnlySpaces = (value: string): boolean => /^[ \t]+\r?$/.test(value.replaceAll('\u00c2\u00a0', ' '));
+const isOnlySpaces = (value: string): boolean => /^[ \t][ \t]*\r?$/.test(value.replaceAll('\u00c2\u00a0', ' '));
 
 const formatProblems: readonly FormatProblem[] = [
   {
