@@ -3,9 +3,10 @@ import { drawDeliveryDelays } from '../../faults/fate.js';
 import { paces } from '../../faults/pace.js';
 import { arePartitioned, isHeldByRule } from '../../faults/rules.js';
 import type { FaultRule, RuleMessageType } from '../../faults/settings.js';
-import type { Ballot, NodeId } from '../../paxos/ballot.js';
-import type { Message } from '../../paxos/message.js';
+import { type Ballot, compareBallots, type NodeId } from '../../paxos/ballot.js';
+import { ballotOf, type Message } from '../../paxos/message.js';
 import { type Flight, flightOverdueMs, flightStateAgeMs } from '../trace/flights.js';
+import { decreeRangeOf } from '../trace/messages.js';
 import type { ClusterView } from '../trace/node-view.js';
 
 type Exchange = readonly [question: RuleMessageType, answer: RuleMessageType];
@@ -50,7 +51,7 @@ export function linksOf({ nodes, faultSettings }: ClusterView, delayLimitMs = Nu
   };
 }
 
-/** A vote in one ballot, for `count` decrees or slots from `first` on. */
+/** A vote or an accept in one ballot, for `count` decrees or slots from `first` on. */
 export type SentVote = {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -59,25 +60,40 @@ export type SentVote = {
   readonly count: number;
 };
 
-/** The votes that have been sent and will arrive, whatever has become of their senders and links since. */
-export function votesOnTheirWay(cluster: ClusterView, atMs: number): readonly SentVote[] {
+type Moment = { readonly cluster: ClusterView; readonly elapsedMs: number };
+
+/** The messages of these types that will arrive, whatever has become of their senders and links since they left. */
+export function onTheirWay(types: readonly Message['type'][], { cluster, elapsedMs }: Moment): readonly SentVote[] {
   return [...(cluster.activity?.flights() ?? [])].flatMap((flight) => {
-    const vote = voteIn(flight.message);
-    return vote !== null && willArrive(flight, cluster, atMs) ? { ...vote, from: flight.key.from, to: flight.to } : [];
+    const { key, to, message } = flight;
+    const range = types.includes(message.type) ? decreeRangeOf(message) : null;
+    const ballot = 'proposal' in message ? message.proposal.ballot : ballotOf(message);
+    if (range === null || ballot === null || !willArrive(flight, cluster, elapsedMs)) return [];
+    return { ...range, ballot, from: key.from, to };
   });
 }
 
-function voteIn(message: Message): Omit<SentVote, 'from' | 'to'> | null {
-  switch (message.type) {
-    case 'accepted':
-      return { ballot: message.proposal.ballot, first: message.decree, count: 1 };
-    case 'slot-accepted':
-      return { ballot: message.ballot, first: message.first, count: message.count };
-    case 'broadcast-accepted':
-      return { ballot: message.ballot, first: message.first, count: message.digests.length };
-    default:
-      return null;
-  }
+/** An accept on its way to a running voter counts as the vote that it will cause, which goes to the `counters`. */
+export function votesOnTheirWay(
+  {
+    type,
+    voters,
+    counters,
+  }: {
+    readonly type: 'accepted' | 'slot-accepted' | 'broadcast-accepted';
+    readonly voters: readonly NodeId[];
+    counters(leader: NodeId): readonly NodeId[];
+  },
+  run: Moment,
+  links: Links,
+): readonly SentVote[] {
+  const caused = onTheirWay(['accept', 'slot-accept'], run).flatMap((accept) => {
+    const { from: leader, to: voter, ballot } = accept;
+    const promised = run.cluster.nodes.get(voter)?.promisedBallot ?? ballot;
+    if (!voters.includes(voter) || !links.runs(voter) || compareBallots(ballot, promised) < 0) return [];
+    return counters(leader).flatMap((to) => (links.passes(voter, to, type) ? { ...accept, from: voter, to } : []));
+  });
+  return [...onTheirWay([type], run), ...caused];
 }
 
 /**

@@ -9,7 +9,7 @@ export type LostReason =
   | { readonly kind: 'adopted'; readonly proposer: NodeId; readonly from: Ballot }
   /** The proposer had already received another value. */
   | { readonly kind: 'kept-first'; readonly proposer: NodeId }
-  /** Another proposer's ballot got a quorum first. */
+  /** Another proposer's ballot got a quorum first, or one whose proposer did not have the value. */
   | { readonly kind: 'outrun' };
 
 /** A value for a single decree. */

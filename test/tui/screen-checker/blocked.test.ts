@@ -9,7 +9,7 @@ import { answeredThoughBlocked, unnamedLaggards, type Watch } from './blocked.js
 import { leaderFigures } from './figures.js';
 import { command, frameOf, openUser, propose, type User } from './user.js';
 
-const targets = ['replicas', 'multicast', 'run3', 'replicas', 'multicast', 'run2'];
+const targets = ['replicas', 'multicast', 'run3', 'replicas', 'multicast', 'run2', 'run'];
 const actionCount = 10;
 
 async function open(target: string, seed: number): Promise<User & Watch> {
@@ -39,7 +39,7 @@ function randomFault({ random, preset: { configuration }, store }: User): string
   ]);
 }
 
-test.each(testSeeds([1, 3, 6, 7, 11, 20]))(
+test.each(testSeeds([1, 2, 3, 6, 7, 11, 12, 20]))(
   'user %i gets no answer after BLOCKED, and is told who is left behind',
   async (seed) => {
     const user = await open(targets[seed % targets.length] ?? '', seed);
@@ -68,6 +68,68 @@ test.each(testSeeds([1, 3, 6, 7, 11, 20]))(
     expect(unnamedLaggards(frame), `${user.deeds.join(', ')}\n${frame.rows[1]}\n`).toEqual([]);
   },
 );
+
+describe('with accepts on their way', () => {
+  const flying = ({ store }: User) =>
+    [...(store.facts.cluster.activity?.flights() ?? [])].filter(
+      ({ message, state }) => state === 'flying' && ['accept', 'slot-accept'].includes(message.type),
+    );
+
+  /** The faults come in a pause, unless "Z" ends it first. Only in a pause does a cut drop the waiting messages. */
+  async function afterFaults(target: string, faults: readonly string[]): Promise<User & Watch> {
+    const user = await open(target, 1);
+    await user.wait(5_000);
+    await user.type('Z', 'p', ...'put a 1', 'enter');
+    for (let steps = 0; steps < 12 && flying(user).length === 0; steps++) await user.type('right');
+    expect(flying(user)).not.toEqual([]);
+    for (const fault of faults) await (fault === 'Z' ? user.type(fault) : command(user, fault));
+    return user;
+  }
+
+  test.each([
+    ['run3', ['kill p0']],
+    ['run3', ['kill p0', 'kill a1']],
+    ['run3', ['Z', 'cut p0']],
+    ['run', ['kill proposers']],
+    ['multicast', ['kill p1 p2']],
+    ['multicast', ['kill p1 p2', 'kill a1']],
+    ['multicast', ['Z', 'cut p1', 'cut p2']],
+    ['replicas', ['Z', 'cut r0 -> r1', 'cut r0 -> r2']],
+  ])('%s is not BLOCKED after %j, and answers', async (target, faults) => {
+    const user = await afterFaults(target, faults);
+    expect(user.frame().badge.text).not.toContain('BLOCKED');
+    if (user.store.facts.cluster.isPaused) await user.type('Z');
+    await user.wait(1_000);
+    expect(user.frame().badge.text).toMatch(/^(DECIDED|LEARNED 201 of 201)/);
+  });
+
+  test.each([
+    ['run3', ['kill p0', 'kill a1 a2']],
+    ['run3', ['kill p0', 'pause a1 a2']],
+    ['run3', ['kill p0', 'hold accept']],
+    ['run3', ['kill p0', 'loss 100% of accepted']],
+    ['multicast', ['kill p1 p2', 'kill a1 a2']],
+    ['multicast', ['kill p1 p2', 'hold accept']],
+    ['multicast', ['kill p1 p2', 'loss 100% of accepted']],
+    ['replicas', ['kill r1 r2']],
+    ['run3', ['cut p0']],
+  ])('%s is BLOCKED after %j, and stays so', async (target, faults) => {
+    const user = await afterFaults(target, faults);
+    expect(user.frame().badge.text).toContain('BLOCKED');
+    await user.type('Z');
+    expect(await answeredThoughBlocked(user)).toEqual([]);
+  });
+
+  test('a value that the dead proposer never got has lost to a quorum', async () => {
+    const user = await afterFaults('run3', ['kill p0']);
+    await user.type('p', ...'milk', 'enter', 'Z');
+    await user.wait(1_000);
+    expect(user.store.facts.cluster.typedValue).toMatchObject({
+      value: 'milk',
+      outcome: { winner: { value: 'put a 1' }, lostReason: { kind: 'outrun' } },
+    });
+  });
+});
 
 describe('the oracle', () => {
   async function proposeAfter(target: string, ...faults: readonly string[]): Promise<User & Watch> {

@@ -25,7 +25,7 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   if (!isBlocked(first)) return null;
   const rules = first.sorted.flatMap((record) => (record.kind === 'faults' ? record.settings.rules : []));
   const flightMs = baseFlightMs + Math.max(0, ...rules.map(({ delayMaxMs }) => delayMaxMs));
-  // An accept that left before the fault still arrives, and its votes take a second flight.
+  // A prepare or a request that left before the fault still arrives, and its answer takes a second flight.
   await wait(2 * flightMs);
   const later = frame();
   const settled = hasOutrunFault(first, later) ? later : first;
@@ -37,9 +37,9 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   );
 }
 
-const voteTypes = ['accepted', 'slot-accepted', 'broadcast-accepted'];
+const countedTypes = ['accept', 'slot-accept', 'accepted', 'slot-accepted', 'broadcast-accepted'];
 
-/** Whether a message other than a vote left before the newest fault of `first`, and arrived after that frame. */
+/** Whether a message other than an accept or a vote left before the newest fault of `first`, and arrived after that frame. */
 function hasOutrunFault(first: Frame, later: Frame): boolean {
   const faultAt = first.sorted.findLastIndex(({ kind }) => kind === 'faults' || kind === 'process');
   const earlySteps = new Set(
@@ -50,7 +50,7 @@ function hasOutrunFault(first: Frame, later: Frame): boolean {
   return later.sorted.slice(first.sorted.length).some((record) => {
     if (record.kind !== 'step' || record.input.type !== 'message' || record.cause === null) return false;
     const { from, incarnation, step } = record.cause;
-    return !voteTypes.includes(record.input.message.type) && earlySteps.has(`${from} ${incarnation} ${step}`);
+    return !countedTypes.includes(record.input.message.type) && earlySteps.has(`${from} ${incarnation} ${step}`);
   });
 }
 

@@ -2,7 +2,7 @@
 import { maxOf } from '../../../collections/long-lists.js';
 import { isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
-import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
+import { type Links, onTheirWay, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
 import { currentProposal, leaderOfBallot } from '../../../views/trace/slots.js';
@@ -53,7 +53,8 @@ export const broadcastProspects: Prospects = {
 
 /** Whether the votes that are on their way bring the slot to a learner, directly or through its leader. */
 function isAboutToDeliver(slot: number, run: DecidingRun, links: Links): boolean {
-  const sent = votesOnTheirWay(run.cluster, run.elapsedMs);
+  const counters = (leader: NodeId): readonly NodeId[] => [leader, ...nodesAs('learner', run)];
+  const sent = votesOnTheirWay({ type: 'broadcast-accepted', voters: ableVoters(run), counters }, run, links);
   const isDecided = nodesAs('proposer', run).some((counter) => completesQuorum({ counter, slot }, sent, run, links));
   if (run.cluster.learnedValues?.hasLearnedLines === false) return isDecided;
   return nodesAs('learner', run).some((learner) => {
@@ -75,11 +76,13 @@ function completesQuorum({ counter, slot }: Count, sent: readonly SentVote[], ru
   if (proposal === null || arriving.length === 0 || !links.runs(counter)) return false;
   const leader = leaderOfBallot(proposal.ballot);
   const { votes: tally, heardOffer: heard } = run.cluster.activity?.progressOf(counter) ?? {};
-  const hasValue =
-    heard != null &&
-    heard.first <= slot &&
-    slot < heard.first + heard.count &&
-    isSameBallot(heard.ballot, proposal.ballot);
+  const offers = [
+    ...(heard == null ? [] : [heard]),
+    ...onTheirWay(['slot-accept'], run).filter(({ to }) => to === counter),
+  ];
+  const hasValue = offers.some(
+    ({ first, count, ballot }) => first <= slot && slot < first + count && isSameBallot(ballot, proposal.ballot),
+  );
   const counted = tally != null && tally.decree >= slot ? tally.from : [];
   const coming = comingVoters({ leader, counter }, run, links);
   return (

@@ -2,8 +2,9 @@
 import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import { type Awaited, needOfAll, nodesAs, type Prospects } from '../../../views/cluster/awaited.js';
-import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
+import { type Links, onTheirWay, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
+import type { DecidingRun } from '../../../views/cluster/outcome.js';
 import type { NodeView } from '../../../views/trace/node-view.js';
 
 export function decreeAwaited(run: ShownRun): Awaited {
@@ -31,7 +32,11 @@ export function decreeAwaited(run: ShownRun): Awaited {
 
 export const decreeProspects: Prospects = {
   mayAnswer(_request, run, links) {
-    const sent = votesOnTheirWay(run.cluster, run.elapsedMs).filter(({ first }) => first === run.cluster.decree);
+    const voters = votersOf(run).map(({ node }) => node);
+    const counters = (proposer: NodeId): readonly NodeId[] => [proposer, ...nodesAs('learner', run)];
+    const sent = votesOnTheirWay({ type: 'accepted', voters, counters }, run, links).filter(
+      ({ first }) => first === run.cluster.decree,
+    );
     return (
       nodesAs('proposer', run).some((proposer) => mayDecide(proposer, sent, run, links)) ||
       nodesAs('learner', run).some((learner) => mayCollectVotes(learner, sent, run, links))
@@ -92,7 +97,7 @@ function reachesQuorum({ node, of, ballot, sent = [] }: Count, coming: readonly 
 }
 
 /** Whether the proposer can get a value and its promises, and it or a learner the votes. */
-function mayDecide(proposer: NodeId, sent: readonly SentVote[], run: ShownRun, links: Links): boolean {
+function mayDecide(proposer: NodeId, sent: readonly SentVote[], run: DecidingRun, links: Links): boolean {
   const { nodes } = run.cluster;
   const own = nodes.get(proposer);
   if (own === undefined || own.mustAbstain || !links.runs(proposer)) return false;
@@ -102,6 +107,7 @@ function mayDecide(proposer: NodeId, sent: readonly SentVote[], run: ShownRun, l
   const getsValue =
     hasValue(proposer, run) ||
     promising.some(({ acceptedProposal }) => acceptedProposal !== null) ||
+    onTheirWay(['accept'], run).some(({ to }) => promising.some(({ node }) => node === to)) ||
     nodesAs('client', run).some((client) => maySubmit(client, run) && links.passes(client, proposer, 'request'));
   if (!getsValue || !reachesQuorum({ node: proposer, of: 'promises', ballot }, promising, run)) return false;
   return [proposer, ...nodesAs('learner', run)].filter(links.runs).some((counter) => {

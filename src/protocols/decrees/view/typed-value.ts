@@ -60,10 +60,11 @@ export class TypedValueFold {
     return { ...typed, outcome: { winner, lostReason: this.#lostReason(typed, winner) } };
   }
 
-  #lostReason({ value, proposer }: TypedValue, winner: Proposal): LostReason | null {
+  #lostReason({ value, proposer, holders }: TypedValue, winner: Proposal): LostReason | null {
     if (winner.value === value) return null;
     const own = proposer === null ? undefined : this.proposals.get(proposer);
-    if (proposer === null || own?.proposal.value !== winner.value) return { kind: 'outrun' };
+    if (proposer === null || !holders.includes(proposer) || own?.proposal.value !== winner.value)
+      return { kind: 'outrun' };
     const from = own.adoptedFrom;
     return from === null ? { kind: 'kept-first', proposer } : { kind: 'adopted', proposer, from };
   }

@@ -19,8 +19,9 @@ const searchedSlotsMax = 64;
 export const logProspects: Prospects = {
   mayAnswer(request, run, links) {
     if (!mayBootstrap(run, links)) return false;
-    const leaders = ableVoters(run).filter((node) => mayLead(node, run, links) || mayResume(node, run));
-    const sent = votesOnTheirWay(run.cluster, run.elapsedMs);
+    const voters = ableVoters(run);
+    const leaders = voters.filter((node) => mayLead(node, run, links) || mayResume(node, run));
+    const sent = votesOnTheirWay({ type: 'slot-accepted', voters, counters: (leader) => [leader] }, run, links);
     return waitingClients(request, run).some((client) =>
       slotsOfWaiting(client, request, run).some((placed) =>
         mayBeServed({ ...placed, client, leaders, sent }, run, links),
