@@ -107,8 +107,10 @@ function compareWithRow(node: NodeView, card: Card, facts: RunFacts, check: Chec
   const slot = Number(/\d+$/.exec(card.decided?.decides ?? known)?.[0] ?? -1);
   const batch = decidedBatchAt(facts.slots, slot);
   const last = commandsOf(batch ?? '')?.at(-1)?.operation;
-  const words = [last ?? (batch === noOp ? 'no-op' : `slot ${slot}`), `batch of ${commandsOf(batch ?? '')?.length}`];
-  const isRight = slot < 0 ? decided === '' : words.map((each) => shortOperation(each)).includes(decided);
+  const values = [last ?? 'no-op', `${commandsOf(batch ?? '')?.length} commands`].map((each) => shortOperation(each));
+  const texts = values.flatMap((value) => [`slot ${slot}: ${value}`, `${slot}: ${value}`]);
+  const words = last === undefined && batch !== noOp ? [`slot ${slot}`] : texts;
+  const isRight = slot < 0 ? decided === '' : words.includes(decided);
   check(`${node.roles[0]} decided`, isRight && [known, `slot ${slot}`].includes(rowText(card, 'decided')), about);
 }
 

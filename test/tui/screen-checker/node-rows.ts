@@ -163,12 +163,13 @@ function decidedEndOf(deed: Effect | PersistRecord): number {
   }
 }
 
-/** A slot is shown as its last operation, as the size of its batch, or as its number. A broadcast's values are bytes. */
+/** A slot is shown as its number, with its last operation or its batch's size. A broadcast's values are bytes. */
 function slotFigure(shown: string, slot: number, steps: readonly StepRecord[]): Figure {
   if (slot < 0) return rule(nodeRowKinds.decided, shown, shown === '', '');
   const operations = operationsIn(decisionOf(steps, slot));
   const last = operations.at(-1) ?? 'no-op';
-  const texts = [last, Buffer.from(last, 'latin1').toString(), `batch of ${operations.length}`, `slot ${slot}`];
+  const values = [last, Buffer.from(last, 'latin1').toString(), `${operations.length} commands`];
+  const texts = [`slot ${slot}`, ...values.flatMap((value) => [`slot ${slot}: ${value}`, `${slot}: ${value}`])];
   const isText = (text: string): boolean =>
     shown.endsWith('…') ? text.startsWith(shown.slice(0, -1)) : text === shown;
   return rule(nodeRowKinds.decided, shown, texts.some(isText), last);

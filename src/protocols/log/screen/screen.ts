@@ -71,7 +71,7 @@ const columns = columnsByScreen(
   [[ 0,  7,     7,     8,     8,     8], ballotColumn],
   [[ 0,  9,     9,     9,     9,     9], promisedBallotColumn],
   [[ 0,  0,     0,     0,     9,     9], textColumn(...replicaCells.accepted)],
-  [[15, 12,    12,    14,    14,    14], lastDecidedColumn((last, count) => (count > 1 ? `batch of ${count}` : last))],
+  [[15, '12+', 12, '14+', '14+', '14+'], lastDecidedColumn((last, count) => (count > 1 ? `${count} commands` : last))],
   [[ 9,  9,     9,     9,     9,     9], numberColumn('executed', executedSlotsText)],
   [[ 5,  5,     5,     5,     5,     5], numberColumn(...replicaCells.lag, () => looks.warn)],
   [[ 0,  0,     9,     9,     9,     9], numberColumn('snapshot', ({ replica }) => `${replica?.snapshotSlot ?? ''}`)],

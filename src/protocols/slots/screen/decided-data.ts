@@ -5,6 +5,7 @@ import { shortOperation } from '../../../views/words/log-words.js';
 import { textColumn } from '../../../tui/parts/column.js';
 import type { RunFacts } from '../../../tui/state/facts.js';
 import { looks } from '../../../tui/terminal/look.js';
+import { widthOf } from '../../../tui/terminal/width.js';
 import { decidedBatchAt } from '../../../views/trace/slots.js';
 
 /** Describes a batch by its last stored operation and its size. */
@@ -13,17 +14,18 @@ type BatchWords = (lastOperation: string, count: number) => string;
 export const lastDecidedColumn = (batchWords: BatchWords) =>
   textColumn(
     'decided',
-    (node, facts) => lastDecidedText(node, facts, batchWords),
+    (node, facts, width) => lastDecidedText(node, facts, batchWords, width),
     () => looks.good,
   );
 
-/** The newest batch that the node knows as decided. If the trace lacks its commands, names its slot. */
-function lastDecidedText({ replica }: NodeView, { slots }: RunFacts, batchWords: BatchWords): string {
+/** Nodes differ in their newest slot, so a value without its slot would read as a disagreement. */
+function lastDecidedText({ replica }: NodeView, { slots }: RunFacts, batchWords: BatchWords, width: number): string {
   const slot = replica?.lastDecidedSlot ?? null;
   if (slot === null) return '';
   const batch = decidedBatchAt(slots, slot);
-  if (batch === noOp) return 'no-op';
   const commands = batch === null ? [] : (commandsOf(batch) ?? []);
   const last = commands.at(-1);
-  return last === undefined ? `slot ${slot}` : shortOperation(batchWords(last.operation, commands.length));
+  if (last === undefined && batch !== noOp) return `slot ${slot}`;
+  const text = `${slot}: ${last === undefined ? 'no-op' : shortOperation(batchWords(last.operation, commands.length))}`;
+  return widthOf(`slot ${text}`) < width ? `slot ${text}` : text;
 }

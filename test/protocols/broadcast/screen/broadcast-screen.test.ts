@@ -52,7 +52,7 @@ describe('a screen of an atomic broadcast', () => {
     const rowOf = (label: string): string => rows.find((row) => new RegExp(`^.. ${label} `).test(row)) ?? '';
     const ballot = facts.cluster.leader === p1 ? 'p1' : 'p2';
     expect(rowOf(ballot)).toMatch(new RegExp(`^.L ${ballot} +leader +up .* \\d+\\.${ballot} `));
-    expect(rowOf('a1')).toMatch(new RegExp(`acceptor +up .* \\d+\\.${ballot} +\\d+ `));
+    expect(rowOf('a1')).toMatch(new RegExp(`acceptor +up .* \\d+\\.${ballot} +slot 19: \\d+ `));
     expect(rowOf('c1')).toMatch(/client +up .* 100 +100 /);
     expect(rowOf('l1')).toMatch(/learner +up .* 200 /);
   });

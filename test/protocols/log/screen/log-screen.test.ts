@@ -48,8 +48,8 @@ describe('a screen of a log', () => {
 
   test('marks the leader with a letter and a word, and shows the progress of each replica', () => {
     const text = textOf(stateAt(80, 24));
-    expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +members ad.* 0\.\.5$/m);
-    expect(text).toMatch(/x r0 +replica +killed +1\.r0 +1\.r0 +batch of 4 +0\.\.1$/m);
+    expect(text).toMatch(/L r1 +leader +up +2\.r1 +2\.r1 +5: members.* 0\.\.5$/m);
+    expect(text).toMatch(/x r0 +replica +killed +1\.r0 +1\.r0 +1: 4 comman… +0\.\.1$/m);
     expect(text).toMatch(/r3 +joining +up +6$/m);
     expect(text).toMatch(/c4 +client +up +1 request done; last answer "ok"/);
     expect(outcomeText(factsOf(whole))).toMatch(/^DECIDED .* slot 5, r1 leads, membership changes at slot 13/);

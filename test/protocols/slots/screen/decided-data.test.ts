@@ -20,7 +20,8 @@ const log = { slots: feed.slots, app: 'kv', bugs: [] } as const;
 test('the column "decided" shows the newest decided command of each replica', () => {
   const replicas = nodesOf(facts).filter(({ replica }) => replica !== null);
   const { text } = lastDecidedColumn((operation) => operation);
-  expect(replicas.map((node) => text(node, facts, 20))).toEqual(['append k w', 'append k w', 'append k w']);
+  expect(replicas.map((node) => text(node, facts, 20))).toEqual(Array(3).fill('slot 5: append k w'));
+  expect(replicas.map((node) => text(node, facts, 14))).toEqual(Array(3).fill('5: append k w'));
 });
 
 test('a store is the result of the slots that the replica has executed, in any order of asking', () => {
