@@ -115,7 +115,12 @@ export async function searchWholeRun(
   direction: Direction,
 ): Promise<void> {
   if (timeline === undefined || store.state.screen !== 'run' || pane === 'slots')
-    reportNotFound(store, pane, direction, '');
+    reportNotFound(
+      store,
+      pane,
+      direction,
+      store.facts.slots.droppedSlots > 0 ? '. Older slots are no longer kept' : '',
+    );
   else if (pane === 'messages')
     await runSearch(store, timeline, pane, direction, planMessageSearch(store, timeline, direction));
   else if (pane === 'eventLog') await searchLog(store, timeline, direction);
@@ -153,8 +158,8 @@ async function searchLog(store: Store, timeline: Timeline, direction: Direction)
   const gone =
     timeline.discarded === 0 ? '' : ` The first ${formatThousands(timeline.discarded)} events are no longer kept.`;
   if (next === null) {
-    const advice = store.state.eventLog.filter === '' ? '' : ' Only the lines that pass the filter were searched.';
-    store.dispatch({ type: 'say', text: `"${search}" was not found.${advice}${gone}`, tone: 'warning' });
+    const text = `"${search}" was not found${amongText(store, 'eventLog')}.${gone}`;
+    store.dispatch({ type: 'say', text, tone: 'warning' });
     return;
   }
   const rows = scrollPageRows(store, 'eventLog');
@@ -206,8 +211,17 @@ async function runSearch<Item>(
 const searchTextOf = ({ state }: Store, pane: LivePane): string =>
   (pane === 'messages' ? state.messages : state.eventLog).search;
 
+/** A search skips what a filter, the log level or the choice of nodes hides. */
+function amongText({ state }: Store, pane: LivePane): string {
+  const { level, onlySelectedNode } = state.eventLog;
+  const hasFilter = state[pane === 'messages' ? pane : 'eventLog'].filter !== '';
+  if (hasFilter || onlySelectedNode || areColumnsShown(state)) return ' in what passes the filter';
+  return level === 'debug' || pane === 'slots' ? '' : ` at the log level ${level}`;
+}
+
 function reportNotFound(store: Store, pane: LivePane, direction: Direction, how: string): void {
-  const text = `"${searchTextOf(store, pane)}" was not found ${direction === -1 ? 'above' : 'below'}${how}.`;
+  const where = `${direction === -1 ? 'above' : 'below'}${amongText(store, pane)}`;
+  const text = `"${searchTextOf(store, pane)}" was not found ${where}${how}.`;
   store.dispatch({ type: 'say', text, tone: 'warning' });
 }
 
@@ -240,8 +254,8 @@ function planDiagramSearch(store: Store, timeline: Timeline, direction: Directio
 function diagramSearchStart({ state, panes }: Store, timeline: Timeline, direction: Direction): number | null {
   const place = state.atEvent ?? timeline.total;
   if (direction === 1) return place < timeline.total ? place : null;
-  const [first] = panes.diagram.dropped > 0 ? panes.diagram.window.matchingItems() : [];
-  return first !== undefined && first.event > timeline.first ? first.event - 1 : null;
+  const { droppedEventCount } = panes.diagram;
+  return droppedEventCount > 0 ? droppedEventCount : null;
 }
 
 /**

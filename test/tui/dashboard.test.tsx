@@ -20,7 +20,7 @@ function Broken(): never {
 /** Returns the screen as the user sees it: Ink's frame, plus the rows that are drawn directly, without React. */
 function screenAt(state: State, feed: RecordFeed): readonly string[] {
   const [facts, canvas] = [factsOf(feed), new ScreenCanvas()];
-  const panes = createLivePanes(feed.eventLog, feed.messages, feed.turns);
+  const panes = createLivePanes(feed.eventLog, feed.messages, { turningPoints: feed.turns });
   updatePanes(panes, state, facts);
   const props = { state, facts, panes, canvas, glyphs: unicodeGlyphs };
   canvas.setInkFrame(renderToString(<Dashboard {...props} />, { columns: state.columns }).split('\n'));

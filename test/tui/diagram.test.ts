@@ -159,7 +159,9 @@ describe('keys on the diagram', () => {
 
   test('report that no row matches a filter, and how to clear it', () => {
     const store = press(open(records, 80, 24), '5', 'f', ...'decree 7', 'enter');
-    expect(paneOf(store).join('')).toContain('no row contains "decree 7"; Esc clears the filter');
+    expect(paneOf(store).join('')).toContain(
+      'no row contains "decree 7" (debug lines are hidden); Esc clears the filter',
+    );
   });
 
   test('expand grouped columns as far as they fit, and refuse this without a diagram', () => {

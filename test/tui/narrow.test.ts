@@ -81,7 +81,9 @@ test('an empty log pane names the level or filter that hides its lines', async (
     return screenOf({ ...state, eventLog: { ...state.eventLog, ...log } }, feed).join('\n');
   };
   expect(said({ level: 'error' })).toContain('no lines with errors; press e to change what is shown');
-  expect(said({ filter: 'no such text' })).toContain('no line contains "no such text"; Esc clears the filter');
+  expect(said({ filter: 'no such text' })).toContain(
+    'no line contains "no such text" (debug lines are hidden); Esc clears',
+  );
   expect(said({})).not.toMatch(/; (?:press e to change|Esc clears)/);
 });
 

@@ -66,7 +66,7 @@ test.for([
     const views = viewKeys.map((keys) => ({
       keys,
       state: press(stateAt(120, 36, { selected }), factsOf(whole), '0', ...keys).state,
-      panes: createLivePanes(feed.eventLog, feed.messages, feed.turns),
+      panes: createLivePanes(feed.eventLog, feed.messages, { turningPoints: feed.turns }),
     }));
     const framesAt = (elapsedMs: number) =>
       views.map(({ state, panes }) => framedScreenOf(state, feed, factsOf(feed, { elapsedMs }), panes));

@@ -183,7 +183,7 @@ export function framedScreenOf(
   state: State,
   feed: RecordFeed,
   facts: RunFacts = factsOf(feed),
-  panes = createLivePanes(feed.eventLog, feed.messages, feed.turns),
+  panes = createLivePanes(feed.eventLog, feed.messages, { turningPoints: feed.turns }),
 ): readonly string[] {
   const canvas = new ScreenCanvas();
   updatePanes(panes, state, facts);

@@ -186,7 +186,7 @@ describe.each([
     };
     expect(await all('n')).toEqual(expected.map(({ id }) => id).reverse());
     expect(store.state.notice?.text).toBe(
-      `"${words}" was not found above. The search went all the way back to the first event.`,
+      `"${words}" was not found above at the log level info. The search went all the way back to the first event.`,
     );
     expect(await all('N')).toEqual(expected.slice(1).map(({ id }) => id));
   });

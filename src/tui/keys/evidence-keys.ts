@@ -1,19 +1,12 @@
 /** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import type { Violation } from '../../checker/verdict/verdict.js';
-import { decreeOfMessage } from '../../views/trace/messages.js';
+import { currentLayout } from '../panes/layout.js';
 import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
 import { isSlotChosen, isSlotPaneFocused, noSlotText, slotToExplain } from '../panes/slot-pane.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import {
-  isDiagramFocused,
-  type KeyEffect,
-  type State,
-  type Transition,
-  transitionTo,
-  viewerOf,
-} from '../state/state.js';
+import { type KeyEffect, type State, type Transition, transitionTo } from '../state/state.js';
 import { leaveEvidence, showEvidence, stepGuide } from '../state/guide.js';
 import { exitRank, lessonRank, viewerRank } from './footer-keys.js';
 import type { KeySection, Permission } from './key-row.js';
@@ -134,10 +127,10 @@ const mayExplainDecision: Permission = (state, facts) => {
       ? `This violation is not about a single ${unit}, so there is no decision to explain.`
       : null;
   }
-  const ofRow = decreeAtCursor(state, facts);
-  if (isOfSlots && ofRow === null && isAtLine(state, facts)) return 'This line is not about a single slot.';
-  if (isOfSlots) return slotExplanationRefusal(ofRow ?? slotToExplain(state, facts).slot, state, facts);
-  if (ofRow !== null) return null;
+  const line = lineToExplain(state, facts);
+  if (isOfSlots && line?.decree === null) return 'This line is not about a single slot.';
+  if (isOfSlots) return slotExplanationRefusal(line?.decree ?? slotToExplain(state, facts).slot, state, facts);
+  if (line?.decree != null) return null;
   const node = nodeOf(facts, state.selected);
   // The user can press `y` as soon as any node has learned the decision, or a quorum has accepted a value.
   if (node?.decidedProposal != null || facts.cluster.chosenProposal !== null || facts.chosenProposal !== null)
@@ -178,35 +171,17 @@ function violationToExplain({ overlay, evidence }: State, { verdict }: RunFacts)
 
 /** Returns the decree of the selected row, or else the open decree, or else a slot. */
 function decreeToExplain(state: State, facts: RunFacts): { decree: Decree | null; laggard?: NodeId } {
-  const decree = decreeAtCursor(state, facts) ?? protocolScreenOf(facts).openDecree(facts);
+  const decree = lineToExplain(state, facts)?.decree ?? protocolScreenOf(facts).openDecree(facts);
   if (decree !== null) return { decree };
   const { slot, ...whose } = slotToExplain(state, facts);
   return { decree: slot === null ? null : decreeNumber(slot), ...whose };
 }
 
-/** The decree, or slot, of the selected row of the diagram, line of the log, or message; null if there is none. */
-function decreeAtCursor(state: State, facts: RunFacts): Decree | null {
-  if (isDiagramFocused(state)) return decreeOfSelectedRow(facts);
-  return isAtLine(state, facts) ? (facts.selectedLine?.decree ?? null) : null;
-}
-
-const isAtLine = (state: State, facts: RunFacts): boolean =>
-  state.view.focus === 'pane' &&
-  viewerOf(state) !== null &&
-  !isSlotPaneFocused(state, facts) &&
-  facts.selectedLine != null;
-
-function decreeOfSelectedRow(facts: RunFacts): Decree | null {
-  const { selectedRow } = facts;
-  const turn = selectedRow?.row.turningPoint;
-  if (turn?.type === 'chosen') return turn.decree;
-  for (const { message } of selectedRow?.row.messages ?? []) {
-    const decree = decreeOfMessage(message);
-    if (decree !== null) return decree;
-  }
-  for (const { decree } of selectedRow?.row.lines ?? []) if (decree !== undefined) return decree;
-  return selectedRow === null ? null : protocolScreenOf(facts).openDecree(facts);
-}
+/** Without room for a list, none of its lines is highlighted. */
+const lineToExplain = (state: State, facts: RunFacts): NonNullable<RunFacts['selectedLine']> | null =>
+  facts.selectedLine != null && (state.screen === 'play' || currentLayout(state, facts).livePanes.rows > 0)
+    ? facts.selectedLine
+    : null;
 
 /** Returns the error to show if the slot has no decision to explain, or else null. */
 function slotExplanationRefusal(slot: number | null, screen: State, facts: RunFacts): string | null {

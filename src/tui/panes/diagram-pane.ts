@@ -7,7 +7,7 @@ import { actingNodeNames, rowSentence } from '../../views/diagram/row-text.js';
 import { type DiagramRow, coversEvent } from '../../views/diagram/rows.js';
 import { messageWords } from '../../views/words/message-words.js';
 import type { MessageView } from '../../views/trace/messages.js';
-import { formatList } from '../../views/words/words.js';
+import { formatCount, formatList } from '../../views/words/words.js';
 import {
   type DiagramLayout,
   diagramLayoutOf,
@@ -36,7 +36,7 @@ import {
 } from '../parts/list-pane.js';
 import { isDiagramFocused, type State } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
-import { alignLeft, truncate, padStyled, wrapText } from '../terminal/width.js';
+import { alignLeft, truncate, padStyled, widthOf, wrapText } from '../terminal/width.js';
 import type { DiagramNames } from '../../views/diagram/diagram-words.js';
 import { formatDuration } from '../../views/words/figures.js';
 
@@ -96,7 +96,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
     itemNoun: 'row',
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
-    droppedCount: view.dropped,
+    droppedCount: view.droppedEventCount,
     olderItems: null,
   };
   const isPlayground = state.screen === 'play';
@@ -109,10 +109,10 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
       followKey: isPlayground ? 'Esc' : 'F',
       hint: hasHint ? `f filter (such as ${filterExample(facts)})` : '',
     }),
-    countText: listCountText(list, facts),
-    headRows: layout === null ? [] : [paintColumnNames(layout, state)],
+    countText: listCountText({ ...list, droppedCount: 0 }, facts),
+    headRows: layout === null ? [] : [paintColumnNames(layout, state, list.droppedCount)],
     lines,
-    emptyReason: emptyListReason(list, noMessagesText(facts)),
+    emptyReason: emptyListReason(list, facts, noMessagesText(list, facts)),
     width,
     rows: titleRows + room,
     glyphs,
@@ -186,9 +186,9 @@ const padRows = (lines: readonly string[], rows: number, width: number): string[
 
 /**
  * Paints the column headings and highlights the selected node's column. A column for several nodes takes the name of
- * the selected one.
+ * the selected one. The room beside them says which rows are gone.
  */
-function paintColumnNames(layout: DiagramLayout, state: State): string {
+function paintColumnNames(layout: DiagramLayout, state: State, droppedEventCount: number): string {
   const { columnWidth, columns, width } = layout;
   const { selected } = state;
   const start = columnNamesLine({ ...layout, columns: [] });
@@ -199,7 +199,9 @@ function paintColumnNames(layout: DiagramLayout, state: State): string {
     const paint = nodes.length === 1 ? columnPaint(nodes[0]) : dim;
     return (isSelected ? inverse(text) : paint(text)) + ' '.repeat(columnWidth - text.length);
   });
-  return padStyled(dim(start) + names.join(''), width);
+  const note = droppedEventCount === 0 ? '' : ` first ${formatCount(droppedEventCount, 'event')} dropped`;
+  const room = Math.max(0, width - widthOf(start) - columns.length * columnWidth);
+  return padStyled(dim(start) + names.join('') + warn(truncate(note, room)), width);
 }
 
 const columnPaint = (node: NodeId | undefined): Paint => (node === undefined ? plainPaint : bold);

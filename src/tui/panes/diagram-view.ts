@@ -2,11 +2,12 @@
 import { textMatcher } from '../../views/words/text-filter.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import {
+  decreeOfRow,
   diagramNamesOf,
   isRowAboutNode,
   rowFilterOf,
   rowSentence,
-  searchableRowText,
+  rowHasWords,
   actingNodeNames,
   shortRowSentence,
 } from '../../views/diagram/row-text.js';
@@ -19,12 +20,12 @@ import {
   type RowSources,
 } from '../../views/diagram/rows.js';
 import { type Direction, ListWindow } from '../state/list-window.js';
-import type { RunFacts } from '../state/facts.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
 import { filterOf, type State, isDiagramShown } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
 import type { EvidenceEvents } from '../../timeline/timeline.js';
 import { waitingNodes } from '../../views/cluster/waits.js';
-import type { NodeId } from '../../paxos/ballot.js';
+import type { Decree, NodeId } from '../../paxos/ballot.js';
 import {
   createDiagramColumns,
   diagramCharacters,
@@ -95,9 +96,9 @@ export class DiagramView {
     return this.#skippedPaints > 0;
   }
 
-  /** Number of older rows that were dropped. */
-  get dropped(): number {
-    return this.#rows?.dropped ?? 0;
+  /** The number of events at the start of the run whose rows are gone. */
+  get droppedEventCount(): number {
+    return Math.max(0, (this.#rows?.firstEvent ?? 0) - 1);
   }
 
   /** Makes rows from new events. Does nothing while the diagram is closed, unless it stands under the picture. */
@@ -125,7 +126,11 @@ export class DiagramView {
     const isCalm = this.#isQuiet(state) || this.#calmPaints >= calmPaintsBeforeCatchUp;
     const stoodAt = this.window.pointed;
     const diagramNames = this.diagramNamesFor(configuration);
-    const holds = rowFilterOf(filter, diagramNames);
+    const holds = rowFilterOf(
+      filter,
+      nodesOf(facts).map(({ label }) => label),
+      diagramNames,
+    );
     // In the playground, hide rows that have no text. Such rows come from setup commands.
     const isPlayground = state.screen === 'play';
     const evidence = diagramEvidence(state);
@@ -186,8 +191,12 @@ export class DiagramView {
   findNextRow(search: string, direction: Direction): boolean {
     const speech = this.#cachedNames?.diagramNames;
     if (speech === undefined) return false;
-    const hasWords = (row: DiagramRow, words: string): boolean => searchableRowText(row, speech).includes(words);
+    const hasWords = (row: DiagramRow, words: string): boolean => rowHasWords(row, words, speech);
     return this.window.findNext(textMatcher(search, hasWords), direction);
+  }
+
+  decreeOf(row: DiagramRow, { eventLog: { filter, search } }: State): Decree | null {
+    return this.#cachedNames && decreeOfRow(row, this.#cachedNames.diagramNames, search || filter);
   }
 
   diagramNamesFor(configuration: ClusterLayout): DiagramNames {

@@ -59,9 +59,8 @@ export type LivePanes = {
 export const createLivePanes = (
   logFold: EventLog,
   messagesFold: MessagesView,
-  turningPoints: RowSources['turningPoints'],
-  /** The event log that supplies the text beside each diagram row. */
-  diagramLog: RowSources['log'] = logFold,
+  /** The diagram takes its text from `logFold`, unless this has another `log`. */
+  diagramSources: Omit<RowSources, 'log' | 'messages'> & Partial<RowSources>,
 ): LivePanes => ({
   highlightedEvent: null,
   olderLines: null,
@@ -71,7 +70,7 @@ export const createLivePanes = (
   slots: new ListWindow<ListedSlot>(),
   eventLogFold: logFold,
   messagesFold,
-  diagram: new DiagramView({ log: diagramLog, messages: messagesFold, turningPoints }),
+  diagram: new DiagramView({ log: logFold, messages: messagesFold, ...diagramSources }),
 });
 
 /** Adds new lines, messages and diagram rows to the panes. */
@@ -80,9 +79,10 @@ export function updatePanes(panes: LivePanes, state: State, facts: RunFacts): vo
   updateLists(panes, state, facts);
 }
 
-/** Updates what has a cursor. A diagram that follows the run has none, and counts its updates as paints. */
+/** Updates what has a selection. A diagram that just follows the run has none, and counts its updates as paints. */
 export function updateSelections(panes: LivePanes, state: State, facts: RunFacts): void {
-  (state.diagram.follow ? updateLists : updatePanes)(panes, state, facts);
+  const isFollowing = state.diagram.follow && state.eventLog.filter === '' && panes.highlightedEvent === null;
+  (isFollowing ? updateLists : updatePanes)(panes, state, facts);
 }
 
 function updateLists(panes: LivePanes, state: State, facts: RunFacts): void {

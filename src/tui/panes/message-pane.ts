@@ -3,6 +3,7 @@ import { maxOf } from '../../collections/long-lists.js';
 import { wordingIn } from '../../views/cluster/node-cells.js';
 import type { Message } from '../../paxos/message.js';
 import { isRoutineMessage, messageCellsOf } from '../../views/words/message-words.js';
+import { carriesWords } from '../../views/sentences/contents.js';
 import { textMatcher } from '../../views/words/text-filter.js';
 import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
@@ -58,15 +59,17 @@ export function messageMatcher(state: State, facts: RunFacts): (message: Message
 }
 
 /**
- * Whether the message's text, such as "a3 -> p0 promise 1.p0 delivered", contains `words`. Recordings use other names
- * for some message types, and those names match too.
+ * Whether the message's text, such as "a3 -> p0 promise 1.p0 delivered", or a value that it carries contains `words`.
+ * Recordings use other names for some message types, and those names match too.
  */
 export function messageHasWords(message: MessageView, words: string, facts: RunFacts): boolean {
   const known = searchedTexts.get(message);
-  if (known?.state === message.state) return known.text.includes(words);
-  const text = `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase();
-  searchedTexts.set(message, { state: message.state, text });
-  return text.includes(words);
+  const text =
+    known?.state === message.state
+      ? known.text
+      : `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase();
+  if (text !== known?.text) searchedTexts.set(message, { state: message.state, text });
+  return text.includes(words) || carriesWords(message.message, words, wordingIn(facts).textOf);
 }
 
 /** Each key of a filter searches all messages again. Of a message's text, only its state can change. */
@@ -96,6 +99,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
   const view: ListView = {
     ...listSettingsOf(state, 'messages', facts),
     level: 'info', // A dummy value: messages have no log level.
+    hiddenItems: state.eventLog.level === 'debug' ? null : protocolScreenOf(facts).routineMessagesText,
     itemNoun: 'message',
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
@@ -103,8 +107,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
     olderItems,
   };
   const heldCount = facts.heldMessages.length;
-  const { routineMessagesText } = protocolScreenOf(facts);
-  const hint = state.eventLog.level === 'debug' || routineMessagesText === null ? '' : `without ${routineMessagesText}`;
+  const hint = view.hiddenItems === null ? '' : `without ${view.hiddenItems}`;
   const notes = heldCount === 0 ? [] : [{ text: `${formatThousands(heldCount)} held (h)`, paint: warn }];
   return listPaneRows({
     name: 'Messages',
@@ -113,7 +116,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
     parts: listTitleParts(view, { notes, hint }),
     countText: listCountText(view, facts),
     lines,
-    emptyReason: emptyListReason(view, noMessagesText(facts)),
+    emptyReason: emptyListReason(view, facts, noMessagesText(view, facts)),
     width,
     rows,
     glyphs,
@@ -210,7 +213,7 @@ function withHighlightedMessage(
 }
 
 /** Whether the record is about this message: its sending, or what happened to it at the receiver. */
-function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolean {
+export function isEventOfMessage(record: TraceRecord, { key, to }: MessageView): boolean {
   if (record.node === null) return false;
   if (key.from === record.node && key.incarnation === record.incarnation && record.kind === 'step') {
     if (key.step === record.sequence) return true;

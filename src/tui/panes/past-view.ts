@@ -1,9 +1,9 @@
 /** The state that the screen shows: the present state, or the state after a past event. */
 import { chosenProposalIn } from '../../views/cluster/outcome.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';
-import type { NodeId, Proposal } from '../../paxos/ballot.js';
+import { decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { decisionUnitOf } from '../../paxos/configuration.js';
-import type { RowSources } from '../../views/diagram/rows.js';
+import { coversEvent, type RowSources } from '../../views/diagram/rows.js';
 import { unloggedEventText } from '../../views/sentences/event-log.js';
 import { decreeOfMessage } from '../../views/trace/messages.js';
 import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
@@ -15,10 +15,12 @@ import { messageKeyText } from '../../views/trace/step.js';
 import type { RunFacts, SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
-import { focusedList, type State } from '../state/state.js';
+import { isEventOfMessage } from './message-pane.js';
+import { filterOf, focusedList, type State } from '../state/state.js';
+import { shownPane, topPane } from '../state/view.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
 import type { PastMoment } from '../../timeline/timeline.js';
-import type { EventLogLine } from '../../views/sentences/sentence.js';
+import { firstDecreeOf, type EventLogLine } from '../../views/sentences/sentence.js';
 import { explainLastRecord } from '../../views/sentences/explanations.js';
 
 type ShownState = Pick<RunFacts, 'comesLater'> & {
@@ -50,7 +52,11 @@ export class PastView {
   /** `told` is the event log that supplies the text beside each diagram row. */
   constructor(feed: RecordFeed, told: RowSources['log'] = feed.eventLog) {
     this.#feed = feed;
-    this.#live = createLivePanes(feed.eventLog, feed.messages, feed.turns, told);
+    this.#live = createLivePanes(feed.eventLog, feed.messages, {
+      turningPoints: feed.turns,
+      log: told,
+      shown: feed.shownEvents,
+    });
     this.panes = this.#live;
   }
 
@@ -85,7 +91,10 @@ export class PastView {
       this.#changingKeys = null;
       const { eventLog, messages, turns } = this.#moment;
       // The slot view keeps its cursor while the user steps through past events.
-      this.panes = { ...createLivePanes(eventLog, messages, turns), slots: this.#live.slots };
+      this.panes = {
+        ...createLivePanes(eventLog, messages, { turningPoints: turns, shown: this.#feed.shownEvents }),
+        slots: this.#live.slots,
+      };
       this.panes.highlightedEvent = this.#moment;
     }
     const moment = this.#moment;
@@ -117,15 +126,41 @@ export class PastView {
 
   /** What the cursors of the panes are at. */
   selection(state: State): Pick<RunFacts, 'selectedRow' | 'selectedSlot' | 'selectedLine' | 'isListEmpty'> {
-    const { eventLog, messages, slots } = this.panes;
-    const list = focusedList(state);
-    const ofMessage = messages.chosen && { decree: decreeOfMessage(messages.chosen.message) };
     return {
       selectedRow: this.#selectedRow(),
-      selectedSlot: slots.pointed?.id ?? null,
-      selectedLine: list === 'messages' ? ofMessage : eventLog.chosen,
-      isListEmpty: this.panes[list].pointed === null,
+      selectedSlot: this.panes.slots.pointed?.id ?? null,
+      selectedLine: this.#selectedLine(state),
+      isListEmpty: this.panes[focusedList(state)].pointed === null,
     };
+  }
+
+  #selectedLine(state: State): NonNullable<RunFacts['selectedLine']> | null {
+    const lines = this.#highlightedLines(state);
+    return lines.length === 0 ? null : { decree: firstDecreeOf(lines) };
+  }
+
+  #highlightedLines(state: State): readonly Pick<EventLogLine, 'decree'>[] {
+    const { eventLog, messages, slots, diagram } = this.panes;
+    const hasFilter = filterOf(state, focusedList(state)) !== '';
+    // The picture has its second row to say what the viewed event is about.
+    const viewed = topPane(state.view) === null ? null : this.panes.highlightedEvent;
+    const record = viewed?.record ?? null;
+    switch (shownPane(state.view)) {
+      case 'charts':
+        return [];
+      case 'slots':
+        return slots.highlighted(hasFilter, null).map(({ id }) => ({ decree: decreeNumber(id) }));
+      case 'messages':
+        return messages
+          .highlighted(hasFilter, record && ((each) => isEventOfMessage(record, each)))
+          .map(({ message }) => ({ decree: decreeOfMessage(message) }));
+      case 'diagram':
+        return diagram.window
+          .highlighted(hasFilter, viewed && ((row) => coversEvent(row, viewed.event)))
+          .map((row) => ({ decree: diagram.decreeOf(row, state) ?? undefined }));
+      default:
+        return eventLog.highlighted(hasFilter, viewed && (({ id }) => id >= viewed.firstLineId));
+    }
   }
 
   /** The row at the cursor of the diagram, with its explanation. The explanation is computed once for each row. */

@@ -1,6 +1,6 @@
 /** The slot view: the slots of a replicated log, one in each row. This view replaces the event log. */
 import { formatBallotIn, wordingIn } from '../../views/cluster/node-cells.js';
-import { textMatcher } from '../../views/words/text-filter.js';
+import { decreePattern, textMatcher } from '../../views/words/text-filter.js';
 import { currentProposal, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../state/facts.js';
@@ -57,6 +57,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
     ...listSettingsOf(state, 'eventLog', facts),
     onlyNode: null,
     level: 'info',
+    hiddenItems: null,
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
     droppedCount: facts.slots.droppedSlots,
@@ -70,7 +71,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
     countText: listCountText(view, facts),
     headRows: head === 1 ? [columnTitlesRow(columns, width, facts)] : [],
     lines,
-    emptyReason: emptyListReason(view, 'nothing was proposed yet'),
+    emptyReason: emptyListReason(view, facts, 'no proposal was reported yet'),
     width,
     rows,
     glyphs,
@@ -212,12 +213,12 @@ export function slotHasWords(slot: number, words: string, facts: RunFacts): bool
   const view = facts.slots.slotAt(slot);
   const text = (view && searchedTexts.get(view)) ?? `${slot} ${slotText(view, facts)}`.toLowerCase();
   if (view !== null) searchedTexts.set(view, text);
-  return text.includes(words);
+  return text.includes(words) || Number(decreePattern.exec(words)?.[1]) === slot;
 }
 
 /** Why the list of slots has no selected one. */
 export const noSlotText = ({ slots }: RunFacts): string =>
-  slots.lastSlot === null ? 'Nothing was proposed yet.' : 'No slot passes the filter. Esc clears it.';
+  slots.lastSlot === null ? 'No proposal was reported yet.' : 'No slot passes the filter. Esc clears it.';
 
 /** `laggard` is set if the slot is the last that this node has applied, and a later one is decided. */
 type SlotToExplain = { readonly slot: number | null; readonly laggard?: NodeId };

@@ -53,6 +53,8 @@ export type ListView = {
   /** The label of the only node that is shown; null if all nodes are shown. */
   readonly onlyNode: string | null;
   readonly level: SentenceLevel;
+  /** What the log level hides, such as "heartbeats"; null if nothing. */
+  readonly hiddenItems: string | null;
   /** Number of newer items below the visible ones; null while the pane follows the newest item. */
   readonly newerCount: number | null;
   readonly matchCount: number;
@@ -70,12 +72,16 @@ export function listSettingsOf(
   state: State,
   list: ListPane,
   facts: RunFacts,
-): Pick<ListView, 'filter' | 'isTyping' | 'search' | 'onlyNode' | 'level'> {
+): Pick<ListView, 'filter' | 'isTyping' | 'search' | 'onlyNode' | 'level' | 'hiddenItems'> {
   const { eventLog, selected } = state;
   const onlyNode = eventLog.onlySelectedNode && selected !== null ? nodeLabelIn(facts, selected) : null;
   const isTyping = typedFilter(state, list) !== null;
-  return { filter: filterOf(state, list), isTyping, search: state[list].search, onlyNode, level: eventLog.level };
+  const { level } = eventLog;
+  const { search } = state[list];
+  return { filter: filterOf(state, list), isTyping, search, onlyNode, level, hiddenItems: hiddenLines[level] };
 }
+
+const hiddenLines = { debug: null, info: 'debug lines', warning: 'ordinary lines', error: 'all but errors' } as const;
 
 /** The room for all tabs, a filter, and the note that the list is scrolled. */
 const twoSettingsWidthMin = 78;
@@ -174,24 +180,29 @@ export const visibleRangeText = (first: number, rows: number, count: number): st
   count > rows ? `${first + 1}-${first + rows} of ` : '';
 
 /** Says which filter hides all items, and which key changes it. Returns `otherwise` if no filter is active. */
-export function emptyListReason(view: ListView, otherwise: string): string {
-  const { itemNoun, filter, onlyNode, level, droppedCount, olderItems } = view;
+export function emptyListReason(view: ListView, { events }: RunFacts, otherwise: string): string {
+  const { itemNoun, filter, onlyNode, level, hiddenItems, droppedCount, olderItems } = view;
   if (olderItems !== null && olderItems.progress !== null) return `no match yet; still searching older ${itemNoun}s`;
-  const items = `${droppedCount > 0 && olderItems === null ? 'recent ' : ''}${itemNoun}`;
+  const items = `${droppedCount > 0 && (olderItems === null || events.discarded > 0) ? 'recent ' : ''}${itemNoun}`;
+  const hidden = hiddenItems === null ? '' : ` (${hiddenItems} are hidden)`;
   if (filter !== '') {
     const verb = parseTextFilter(filter).excluded.length > 0 ? 'passes' : 'contains';
-    const advice = !view.isTyping ? '; Esc clears the filter' : droppedCount > 0 ? '; Enter searches older ones' : '';
-    return `no ${items}${onlyNode === null ? '' : ` of ${onlyNode}`} ${verb} "${filter}"${advice}`;
+    const older = droppedCount > 0 && ['line', 'message'].includes(itemNoun) ? '; Enter searches older ones' : '';
+    const advice = view.isTyping ? older : '; Esc clears the filter';
+    return `no ${items}${onlyNode === null ? '' : ` of ${onlyNode}`} ${verb} "${filter}"${hidden}${advice}`;
   }
-  if (onlyNode !== null) return `no ${items} involves ${onlyNode}; press o to show all nodes`;
+  if (onlyNode !== null) return `no ${items} involves ${onlyNode}${hidden}; press o to show all nodes`;
   if (level === 'warning') return `no ${items}s with warnings or errors; press e to change what is shown`;
   if (level === 'error') return `no ${items}s with errors; press e to change what is shown`;
   return otherwise;
 }
 
 /** The reason for an empty list of messages. Messages are only recorded at trace level `steps`. */
-export const noMessagesText = ({ cluster: { preset } }: RunFacts): string =>
-  (preset?.trace ?? 'steps') === 'steps' ? 'no message was sent yet' : 'to record messages, use --set trace=steps';
+export function noMessagesText({ itemNoun, hiddenItems, droppedCount }: ListView, { cluster }: RunFacts): string {
+  if ((cluster.preset?.trace ?? 'steps') !== 'steps') return 'to record messages, use --set trace=steps';
+  if (droppedCount === 0) return `no ${itemNoun} to show yet`;
+  return `no recent ${itemNoun}${hiddenItems === null ? '' : ` besides ${hiddenItems}`}; / searches older ones`;
+}
 
 // The title row of a pane: the pane's name, any non-default settings and, at the right end, the item counts.
 

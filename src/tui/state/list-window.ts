@@ -129,6 +129,13 @@ export class ListWindow<Item extends { readonly id: number }> {
     return this.chosen ?? this.page(1).items[0] ?? null;
   }
 
+  /** The item at the cursor, or else the marked ones, or else, under a filter, the last one on the page. */
+  highlighted(hasFilter: boolean, isMarked: ((item: Item) => boolean) | null): readonly Item[] {
+    const marked = this.chosen === null && isMarked !== null ? this.#all.filter(isMarked) : [];
+    const item = hasFilter ? this.pointed : this.chosen;
+    return marked.length > 0 || item === null ? marked : [item];
+  }
+
   /**
    * Reads the items that were appended to the list since the last call.
    *

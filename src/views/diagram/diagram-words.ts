@@ -17,9 +17,9 @@ export type DiagramWords = {
   chosenText(chosen: ChosenValue, diagramNames: DiagramNames): string;
   /**
    * Describes a sent message as an action of the sender, such as "promises 1.r0". Absent if the event log already tells
-   * every message.
+   * every message, and null if it tells this one.
    */
-  messageAction?(message: Message, from: NodeId, diagramNames: DiagramNames): string;
+  messageAction?(message: Message, from: NodeId, diagramNames: DiagramNames): string | null;
 };
 
 /** Formats a run's nodes, ballots and values for the diagram. */

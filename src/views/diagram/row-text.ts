@@ -2,19 +2,26 @@
  * Builds the description beside each row of the diagram. It is the event's line from the event log, or else a summary
  * of the sent messages. Lost messages are mentioned too.
  */
-import { parseTextFilter } from '../words/text-filter.js';
-import type { Ballot, NodeId } from '../../paxos/ballot.js';
+import { carriesWords, contentsHaveWords } from '../sentences/contents.js';
+import { decreePattern, textMatcher } from '../words/text-filter.js';
+import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { labelOf, wordingOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { Message } from '../../paxos/message.js';
 import { messageName, isRoutineMessage } from '../words/message-words.js';
-import { decreeRangeOf, type MessageState, type MessageView } from '../trace/messages.js';
+import {
+  decreeOfMessage,
+  decreeRangeOf,
+  type MessageState,
+  type MessageView,
+  singleDecreeOf,
+} from '../trace/messages.js';
 import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
 import type { DiagramRow } from './rows.js';
 import type { ClusterChange } from '../trace/turning-points.js';
 import type { DiagramNames } from './diagram-words.js';
 import { protocolViewOf } from '../../protocols/views.js';
-import type { Sentence } from '../sentences/sentence.js';
+import { firstDecreeOf, type Sentence } from '../sentences/sentence.js';
 import { getOrAdd } from '../../collections/update.js';
 
 /** One of the things that a row says. */
@@ -25,10 +32,12 @@ type Action = {
    * action after a semicolon. A 'sentence' stands alone, too, and follows after a full stop.
    */
   readonly form: 'predicate' | 'clause' | 'sentence';
+  readonly decree?: Sentence['decree'];
 };
 
-const actionOfLine = ({ text, standsAlone }: Sentence): Action => ({
+const actionOfLine = ({ text, standsAlone, decree }: Sentence): Action => ({
   text,
+  decree,
   form: standsAlone ? 'clause' : 'predicate',
 });
 
@@ -146,6 +155,18 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly Actio
   return [...(actions.length > 0 ? actions : lines.map(actionOfLine)), ...lostMessageActions(messages, diagramNames)];
 }
 
+/**
+ * The decree or slot of a row. A step can vote in one slot and execute another: then it is the one that the user has
+ * looked for with `filter`, or else the first.
+ */
+export function decreeOfRow(row: DiagramRow, diagramNames: DiagramNames, filter = ''): Decree | null {
+  const { turningPoint: turn } = row;
+  if (turn?.type === 'chosen') return singleDecreeOf(turn.decree, turn.count);
+  const actions = rowActions(row, diagramNames);
+  const isSought = textMatcher(filter, ({ text }: Action, words) => text.toLowerCase().includes(words));
+  return firstDecreeOf([...actions.filter(isSought), ...actions]);
+}
+
 /** Returns the caption of a divider across the diagram. A divider marks a chosen value or a new leader. */
 export function turningPointWords(turn: ClusterChange, diagramNames: DiagramNames): string {
   return turn.type === 'chosen'
@@ -167,17 +188,18 @@ function addSentMessages(
 ): readonly Action[] {
   const { messageAction } = diagramNames;
   if (messageAction === undefined) return told;
-  const words = new Set<string>();
+  const words = new Map<string, Message>();
   for (const { message, key } of messages) {
     // Keep the row short. Never mention routine messages, such as heartbeats. If the row already has news to tell,
     // mention only replies to clients.
-    if (!isRoutineMessage(message) && (!isNews || message.type === 'client-reply'))
-      words.add(messageAction(message, key.from, diagramNames));
+    if (isRoutineMessage(message) || (isNews && message.type !== 'client-reply')) continue;
+    const text = messageAction(message, key.from, diagramNames);
+    if (text !== null) words.set(text, message);
   }
   const verbs = told.map(({ text }) => text.split(' ', 1)[0]);
   const sent = [...words]
-    .filter((text) => !verbs.includes(text.split(' ', 1)[0]))
-    .map((text): Action => ({ text, form: 'predicate' }));
+    .filter(([text]) => !verbs.includes(text.split(' ', 1)[0]))
+    .map(([text, message]): Action => ({ text, form: 'predicate', decree: decreeOfMessage(message) }));
   return isNews ? [...told, ...sent] : [...sent, ...told];
 }
 
@@ -207,19 +229,22 @@ function lostMessageActions(messages: readonly MessageView[], { label }: Diagram
 type RowPredicate = (row: DiagramRow) => boolean;
 
 /**
- * Returns a row filter for the typed search terms. A row must match every term. A term can be "a4", "slot 7",
- * "decree 1", "1.p2", or any text in the row's sentence. After "!", a term must not match. "|" separates alternatives.
+ * Returns the test of a typed filter. A node ("a4"), a ballot ("1.p2") and a slot ("slot 7" or "decree 1") are terms of
+ * their own, and the words between them are phrases. A row must match all of these.
  */
-export function rowFilterOf(words: string, diagramNames: DiagramNames): RowPredicate {
-  const { wanted, excluded } = parseTextFilter(words);
-  const alternatives = wanted.map((phrase) =>
-    (phrase.match(/\b(?:slot|decree) \d+|\S+/g) ?? []).map((term) => rowPredicateOf(term, diagramNames)),
-  );
-  const exclusions = excluded.map((term) => rowPredicateOf(term, diagramNames));
-  return (row) =>
-    (alternatives.length === 0 || alternatives.some((tests) => tests.every((test) => test(row)))) &&
-    !exclusions.some((test) => test(row));
+export function rowFilterOf(text: string, labels: readonly string[], diagramNames: DiagramNames): RowPredicate {
+  const isTerm = (word: string): boolean =>
+    decreePattern.test(word) || ballotPattern.test(word) || labels.some((label) => label.toLowerCase() === word);
+  const testsOf = (phrase: string): readonly RowPredicate[] =>
+    phrase
+      .replace(/(?:slot|decree) \d+(?!\S)|\S+/g, (word) => (isTerm(word) ? `\n${word}\n` : word))
+      .split('\n')
+      .flatMap((part) => (part.trim() === '' ? [] : rowPredicateOf(part.trim(), diagramNames)));
+  const tests = new Map<string, readonly RowPredicate[]>();
+  return textMatcher(text, (row, phrase) => getOrAdd(tests, phrase, () => testsOf(phrase)).every((test) => test(row)));
 }
+
+const ballotPattern = /^\d+\.\w+$/;
 
 export const isRowAboutNode = ({ nodes, messages, turningPoint }: DiagramRow, node: NodeId): boolean =>
   nodes.includes(node) ||
@@ -228,12 +253,12 @@ export const isRowAboutNode = ({ nodes, messages, turningPoint }: DiagramRow, no
   (turningPoint?.type === 'leads' && turningPoint.node === node);
 
 function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate {
-  const [, number] = /^(?:slot|decree) (\d+)$/.exec(term) ?? [];
+  const [, number] = decreePattern.exec(term) ?? [];
   if (number !== undefined) {
     const word = new RegExp(`\\b${term}\\b`);
     return (row) => isRowAboutDecree(row, Number(number)) || word.test(searchableRowText(row, diagramNames));
   }
-  if (/^\d+\.\w+$/.test(term)) {
+  if (ballotPattern.test(term)) {
     const word = new RegExp(`(?<![\\w.])${term.replace('.', '\\.')}(?![\\w.]\\w)`);
     const isIt = (ballot: Ballot): boolean => diagramNames.ballotText(ballot).toLowerCase() === term;
     return (row) =>
@@ -243,14 +268,18 @@ function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate 
   return (row) => {
     const nodes = [...row.nodes, ...row.messages.map(({ to }) => to)];
     if (nodes.some((node) => diagramNames.label(node).toLowerCase() === term)) return true;
-    return (
-      row.messages.some(({ message }) => message.type === term) || searchableRowText(row, diagramNames).includes(term)
-    );
+    return row.messages.some(({ message }) => message.type === term) || rowHasWords(row, term, diagramNames);
   };
 }
 
+/** Also looks at the values that the row's sentence only counts, or cuts short. */
+export const rowHasWords = (row: DiagramRow, words: string, diagramNames: DiagramNames): boolean =>
+  searchableRowText(row, diagramNames).includes(words) ||
+  row.lines.some(({ contents }) => contents !== undefined && contentsHaveWords(contents, words)) ||
+  row.messages.some(({ message }) => carriesWords(message, words, diagramNames.textOf));
+
 /** Returns the text against which a search matches a row: the node names and the description, in lower case. */
-export function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string {
+function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string {
   const actions = rowActions(row, diagramNames);
   const names = actingNodeNames(row, diagramNames, actions[0]?.form === 'predicate');
   return `${names} ${joinActions(actions, row, diagramNames)}`.toLowerCase();

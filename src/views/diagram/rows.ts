@@ -10,10 +10,11 @@ import { type SentenceLevel, sentenceLevels, type EventLogLine } from '../senten
 import type { MessagesView, MessageView } from '../trace/messages.js';
 import { isRoutineMessage } from '../words/message-words.js';
 import type { ClusterChange, PresenceByNode, TurningPoint, TurningPoints } from '../trace/turning-points.js';
-import { update } from '../../collections/update.js';
+import { retainItems } from '../../collections/update.js';
+import { firstPlace } from '../../collections/binary-search.js';
 
 export type DiagramRow = {
-  /** A number that increases by one for each row. */
+  /** A number that increases with each row. */
   readonly id: number;
   /** The position of the row's event in the trace, counted from 1. */
   readonly event: number;
@@ -39,6 +40,12 @@ export type RowSources = {
   readonly log: Pick<EventLog, 'lines' | 'dropped'>;
   readonly messages: Pick<MessagesView, 'messages' | 'dropped'>;
   readonly turningPoints: Pick<TurningPoints, 'turningPoints' | 'dropped'>;
+  /** Has the rows that heartbeats have pushed out of `log` and `messages`: see `ShownEvents`. */
+  readonly shown?: {
+    readonly lines: EventLog['lines'];
+    readonly messages: MessagesView['messages'];
+    readonly firstEvent: number;
+  };
 };
 
 type MutableDiagramRow = DiagramRow & {
@@ -46,7 +53,7 @@ type MutableDiagramRow = DiagramRow & {
   readonly nodes: NodeId[];
   readonly messages: MessageView[];
 };
-type NumberedItem = { readonly id: number; readonly event: number };
+type NumberedItem = { readonly event: number };
 
 /**
  * When two nodes do the same thing within `mergeWindowMs`, they share a diagram row. We look at most `searchedRowsMax`
@@ -59,10 +66,9 @@ const repeatWindowMs = 2_000;
 
 export class DiagramRows {
   readonly rows: MutableDiagramRow[] = [];
-  /** Number of older rows that were dropped. */
-  dropped = 0;
+  /** The rows of earlier events were dropped; 0 if none was. */
+  firstEvent = 0;
   #nextId = 0;
-  readonly #seen = { line: 0, message: 0, turn: 0 };
   #presence: PresenceByNode = new Map();
 
   constructor(
@@ -85,38 +91,44 @@ export class DiagramRows {
    * must have processed the trace up to the same event. Only the newest `eventsMax` events get rows. Returns true if
    * older events were skipped.
    */
-  addNewRows({ log, messages, turningPoints }: RowSources, eventsMax = Number.POSITIVE_INFINITY): boolean {
-    const since = Math.max(
-      firstCompleteEvent(log.lines, log),
-      firstCompleteEvent(messages.messages, messages),
-      firstCompleteEvent(turningPoints.turningPoints, turningPoints),
+  addNewRows(sources: RowSources, eventsMax = Number.POSITIVE_INFINITY): boolean {
+    const { log, messages, turningPoints } = sources;
+    const newest = Math.max(
+      lastEventOf(log.lines),
+      lastEventOf(messages.messages),
+      lastEventOf(turningPoints.turningPoints),
     );
-    const lines = new ListReader(log.lines, this.#seen.line);
-    const sent = new ListReader(messages.messages, this.#seen.message);
-    const changes = new ListReader(turningPoints.turningPoints, this.#seen.turn);
-    const newest = Math.max(lines.newestEvent, sent.newestEvent, changes.newestEvent);
+    if (newest <= this.#event) return false;
+    this.#trim();
     const passed = newest - this.#event - eventsMax;
-    if (passed > 0) {
-      for (const reader of [lines, sent, changes]) reader.skipToEvent(newest - eventsMax + 1);
-      this.#presence = changes.previousItem?.presence ?? this.#presence;
-      this.#addSkippedEvents(passed);
-    }
-    this.#event = Math.max(this.#event, newest);
+    const from = this.#event + 1 + Math.max(0, passed);
+    const lists = listsFrom(from, this.showsRoutine ? { log, messages } : sources);
+    const since = Math.max(lists.firstEvent, firstCompleteEvent(turningPoints.turningPoints, turningPoints));
+    if (since > from) this.firstEvent = since;
+    const start = Math.max(from, since);
+    const lines = new ListReader(lists.lines, start);
+    const sent = new ListReader(lists.messages, start);
+    const changes = new ListReader(turningPoints.turningPoints, start);
+    this.#presence = changes.previousItem?.presence ?? this.#presence;
+    if (passed > 0) this.#addSkippedEvents(passed);
+    this.#event = newest;
     for (;;) {
       const event = Math.min(lines.nextEvent, sent.nextEvent, changes.nextEvent);
-      if (event === Number.POSITIVE_INFINITY) break;
-      const told = lines.takeEvent(event);
-      const left = sent.takeEvent(event);
+      if (event === Number.POSITIVE_INFINITY) return passed > 0;
       const turned = changes.takeEvent(event);
-      const last = turned.at(-1);
-      if (last !== undefined) this.#presence = last.presence;
-      if (event >= since) this.#add(event, told, left, turned);
+      this.#presence = turned.at(-1)?.presence ?? this.#presence;
+      this.#add(event, lines.takeEvent(event), sent.takeEvent(event), turned);
     }
-    update(this.#seen, { line: lines.nextId, message: sent.nextId, turn: changes.nextId });
-    if (this.rows.length > this.rowsMax * 1.25) {
-      this.dropped += this.rows.splice(0, this.rows.length - this.rowsMax).length;
-    }
-    return passed > 0;
+  }
+
+  /** Hidden rows go first, so that they push out no others. */
+  #trim(): void {
+    const { rows, rowsMax } = this;
+    if (rows.length <= rowsMax * 1.25) return;
+    let excess = rows.length - rowsMax;
+    if (!this.showsRoutine) retainItems(rows, (row) => isShownAtLevel(row, 'info') || excess-- <= 0);
+    const dropped = rows.splice(0, rows.length - rowsMax).at(-1);
+    if (dropped !== undefined) this.firstEvent = Math.max(this.firstEvent, dropped.event + 1);
   }
 
   #addSkippedEvents(skippedCount: number): void {
@@ -215,38 +227,44 @@ const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
 const firstCompleteEvent = (items: readonly NumberedItem[], { dropped }: { readonly dropped: number }): number =>
   dropped === 0 ? 0 : (items[0]?.event ?? 0) + 1;
 
+/** The lines and messages from the event `from` on. They are complete from `firstEvent` on. */
+function listsFrom(
+  from: number,
+  { log, messages, shown }: Omit<RowSources, 'turningPoints'>,
+): NonNullable<RowSources['shown']> {
+  const firstEvent = firstListedEvent({ log, messages });
+  const recent = { lines: log.lines, messages: messages.messages, firstEvent };
+  if (shown === undefined || firstEvent <= Math.max(from, shown.firstEvent)) return recent;
+  const joined = <Item extends NumberedItem>(old: readonly Item[], items: readonly Item[]): readonly Item[] => [
+    ...old.filter(({ event }) => event < firstEvent),
+    ...items.filter(({ event }) => event >= firstEvent),
+  ];
+  return { ...shown, lines: joined(shown.lines, recent.lines), messages: joined(shown.messages, recent.messages) };
+}
+
+const lastEventOf = (items: readonly NumberedItem[]): number => items.at(-1)?.event ?? 0;
+
+export const firstListedEvent = ({ log, messages }: Pick<RowSources, 'log' | 'messages'>): number =>
+  Math.max(firstCompleteEvent(log.lines, log), firstCompleteEvent(messages.messages, messages));
+
 /** Reads a list that grows at its end and drops its oldest items. */
-class ListReader<Item extends NumberedItem> {
+export class ListReader<Item extends NumberedItem> {
   #next: number;
 
   constructor(
     private readonly items: readonly Item[],
-    nextId: number,
+    firstEvent: number,
   ) {
-    this.#next = Math.max(0, nextId - (items[0]?.id ?? nextId));
+    this.#next = firstPlace(items, ({ event }) => event >= firstEvent);
   }
 
   get nextEvent(): number {
     return this.items[this.#next]?.event ?? Number.POSITIVE_INFINITY;
   }
 
-  get nextId(): number {
-    return (this.items[0]?.id ?? 0) + this.#next;
-  }
-
-  get newestEvent(): number {
-    return this.items.at(-1)?.event ?? 0;
-  }
-
   /** The last item that was read or skipped. */
   get previousItem(): Item | undefined {
     return this.items[this.#next - 1];
-  }
-
-  skipToEvent(event: number): void {
-    let next = this.items.length;
-    while (next > this.#next && (this.items[next - 1]?.event ?? 0) >= event) next--;
-    this.#next = next;
   }
 
   takeEvent(event: number): Item[] {
@@ -269,7 +287,10 @@ export const visibleMessages = ({ messages }: DiagramRow, isWhole: boolean): rea
  * - `info` and `debug` also show chosen values, new leaders and ordinary messages.
  * - `debug` also shows routine messages, such as heartbeats and acknowledgements.
  */
-export function isShownAtLevel({ lines, messages, turningPoint }: DiagramRow, level: SentenceLevel): boolean {
+export function isShownAtLevel(
+  { lines, messages, turningPoint }: Pick<DiagramRow, 'lines' | 'messages' | 'turningPoint'>,
+  level: SentenceLevel,
+): boolean {
   const least = sentenceLevels.indexOf(level);
   if (lines.some((line) => sentenceLevels.indexOf(line.level) >= least)) return true;
   if (level === 'debug') return messages.length > 0 || turningPoint !== null;

@@ -362,8 +362,11 @@ export function decreeRangeOf(message: Message): { readonly first: number; reado
   }
 }
 
-/** The first decree or slot that a message is about; null if there is none. */
-export function decreeOfMessage(message: Message): Decree | null {
+export const singleDecreeOf = (first: number, count: number): Decree | null =>
+  count === 1 ? decreeNumber(first) : null;
+
+/** The decree or slot that a message is about: null if there are several, and undefined if there is none. */
+export function decreeOfMessage(message: Message): Decree | null | undefined {
   const range = decreeRangeOf(message);
-  return range && decreeNumber(range.first);
+  return range === null ? undefined : singleDecreeOf(range.first, range.count);
 }

@@ -19,7 +19,7 @@ type ValueText = (value: unknown) => string | undefined;
 
 /** Longer than any name that a person would give, so that two types stay apart. */
 const typeLengthMax = 160;
-/** A message's fields are cut to this length. No screen needs more. */
+/** A message's words cut its fields to this length. Filters and the message's page read the body itself. */
 export const fieldsLengthMax = 300;
 /**
  * Maximum length of a message's label in a diagram, about two lines. The user can press Enter to see the full message.

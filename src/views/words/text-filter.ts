@@ -6,6 +6,9 @@ export type TextFilter = {
   readonly excluded: readonly string[];
 };
 
+/** A phrase that names one slot or decree, by the number in its first group. */
+export const decreePattern = /^(?:slot|decree) (\d+)$/;
+
 /** Both parts are in lower case. A lone "!" is ordinary text, and so are "\!" and "\|". "!a|b" excludes both words. */
 export function parseTextFilter(text: string): TextFilter {
   const exclusion = /(?:^|\s+)!((?:slot|decree) \d+\b|\S+)/g;

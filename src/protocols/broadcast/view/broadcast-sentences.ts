@@ -21,6 +21,7 @@ import {
 } from '../../slots/view/log-sentences.js';
 import type { LogTracker } from '../../slots/view/log-tracker.js';
 import {
+  aboutSlots,
   debug,
   info,
   type LogPhrase,
@@ -43,6 +44,7 @@ export function broadcastSentences(record: StepRecord, naming: Naming, logTracke
   // logged at level info.
   const isNews = ({ decree }: { readonly decree: number }): boolean => logTracker.isFirstMention(`decided ${decree}`);
   const decided = effects.filter((effect) => effect.type === 'decide');
+  const printed = printedLinesSentence(record);
   return [
     ...(input.type === 'boot' ? bootSentences(input, logContext) : []),
     ...effects.flatMap((effect) =>
@@ -54,9 +56,12 @@ export function broadcastSentences(record: StepRecord, naming: Naming, logTracke
     ...decisionSentences(decided, logContext, isNews),
     ...(decided.length === 0 ? [] : effects.map((effect) => acknowledgementSentence(effect, logContext))),
     ...proposalSentences(logContext),
-    printedLinesSentence(record),
+    printed && aboutSlots(slotsOf(effects.filter((effect) => effect.type === 'applied')), printed),
   ].filter((sentence) => sentence !== null);
 }
+
+const slotsOf = (effects: readonly { readonly decree: number }[]): readonly number[] =>
+  effects.map(({ decree }) => decree);
 
 const valuesPhrase = (values: readonly string[], stage: ValueStage): LogPhrase =>
   staged(summaryOf({ values, isBytes: true }), stage);

@@ -9,7 +9,7 @@ import { slotMessageParts } from '../../../views/words/message-words.js';
 import type { Wording } from '../../../paxos/configuration.js';
 
 /** Describes a sent message as an action of the sender, such as "promises 1.r0". */
-export function slotMessageAction(message: Message, from: NodeId, names: DiagramNames): string {
+export function slotMessageAction(message: Message, from: NodeId, names: DiagramNames): string | null {
   const { label, ballotText, textOf, isClient } = names;
   switch (message.type) {
     case 'client-request':
@@ -32,10 +32,8 @@ export function slotMessageAction(message: Message, from: NodeId, names: Diagram
       return `proposes ${what} for ${slotWords(first, values.length)} in ballot ${ballotText(message.ballot)}`;
     }
     case 'slot-accepted':
-    case 'broadcast-accepted': {
-      const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
-      return `accepts the proposal for ${slotWords(message.first, count)} in ballot ${ballotText(message.ballot)}`;
-    }
+    case 'broadcast-accepted':
+      return null; // Only the log's line knows whether the vote is new or repeated.
     case 'slot-rejected':
       return (
         `rejects ballot ${ballotText(message.ballot)}: it promised the higher ballot ` +

@@ -31,9 +31,11 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
   const { decisionReasons, viewedEvent } = facts;
   const certificates = decisionReasons?.certificates ?? [];
   const { preset } = facts.cluster;
+  const missing = decisionReasons?.missingRecordsReason ?? null;
+  const gap = missing === null ? [] : [missingRecordsTexts[missing], ''];
   if (decisionReasons === null || preset === null || certificates.length === 0) {
     const decree = decisionReasons === null ? '' : ` of ${decisionUnitIn(facts)} ${decisionReasons.decree}`;
-    return { title: 'Why', rows: [], lines: [`No decision${decree} was found.`], offset };
+    return { title: 'Why', rows: [], lines: [...gap, `No decision${decree} was found.`], offset };
   }
   const [, commandsNoun] = protocolScreenOf(facts).slotPane.commandNouns;
   const values = formatList(
@@ -51,10 +53,6 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
   const blocks = certificates.map((certificate) =>
     certificateLines(certificate, preset.configuration, (atMs) => clockText(facts, atMs)),
   );
-  const gap =
-    decisionReasons.missingRecordsReason === null
-      ? []
-      : [missingRecordsTexts[decisionReasons.missingRecordsReason], ''];
   const laggard = overlay?.type === 'certificate' ? overlay.laggard : undefined;
   const whose =
     laggard === undefined

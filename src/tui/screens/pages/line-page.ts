@@ -5,7 +5,8 @@ import { clockText } from '../../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
 import { deliveryDelayText, messageStateText } from '../../panes/diagram-pane.js';
 import { wordingIn } from '../../../views/cluster/node-cells.js';
-import { entriesOf } from '../../../views/sentences/contents.js';
+import type { Message } from '../../../paxos/message.js';
+import { entriesOf, entriesOfMessage } from '../../../views/sentences/contents.js';
 import { printable } from '../../../views/words/printable.js';
 import { messageWords } from '../../../views/words/message-words.js';
 import { releasedMessageType } from '../../../schema/released-names.js';
@@ -36,10 +37,19 @@ const logLineRows = (
   pageRow('when', `${clockText(facts, atMs)}${isLate ? '; reported late, so it stands below newer lines' : ''}`),
   ...(label === '' ? [] : [pageRow('who', label)]),
   pageRow('what', text),
-  ...(contents === undefined ? [] : entriesOf(contents)).map((entry, index, { length }) =>
-    pageRow(length === 1 ? 'value' : `${index + 1} of ${length}`, printable(entry)),
-  ),
+  ...entryRows('value', contents === undefined ? [] : entriesOf(contents)),
 ];
+
+const entryRows = (name: string, entries: readonly string[]): readonly PageRow[] =>
+  entries.map((entry, index) =>
+    pageRow(entries.length === 1 ? name : `${index + 1} of ${entries.length}`, printable(entry)),
+  );
+
+/** All that a message carries, unless its `words` have it whole. */
+export function contentRows(message: Message, words: string, facts: RunFacts): readonly PageRow[] {
+  const entries = entriesOfMessage(message, wordingIn(facts).textOf);
+  return entries.every((entry) => words.includes(entry)) ? [] : entryRows('content', entries);
+}
 
 function messageRows(message: Extract<ShownLine, { type: 'message' }>['message'], facts: RunFacts): readonly PageRow[] {
   const { key, to, sentAtMs } = message;
@@ -51,6 +61,7 @@ function messageRows(message: Extract<ShownLine, { type: 'message' }>['message']
     pageRow('from, to', `${nodeLabelIn(facts, key.from)} to ${nodeLabelIn(facts, to)}`),
     pageRow('message', recorded === type ? words : `${words}; "${recorded}" in recordings`),
     pageRow('outcome', deliveryOutcomeText(message, facts)),
+    ...contentRows(message.message, words, facts),
   ];
 }
 

@@ -99,7 +99,7 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   if (word === 'accepted') return 'a value is accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)
     return 'decided before this dashboard connected. A snapshot has replaced the slot, so its details are unknown';
-  if (decision === null) return 'a gap: nothing was proposed here yet';
+  if (decision === null) return 'a gap: no proposal was reported for this slot';
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = formatDuration(runningMsBetween(facts, firstSeenAtMs, decision.atMs));
   const at = clockText(facts, decision.atMs);

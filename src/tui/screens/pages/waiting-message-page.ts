@@ -2,7 +2,7 @@
 import { wordingIn } from '../../../views/cluster/node-cells.js';
 import { messageWords } from '../../../views/words/message-words.js';
 import { formatExactClock } from '../../../views/words/words.js';
-import { pictureOf } from '../../../protocols/pictures.js';
+import { contentRows } from './line-page.js';
 import { nodeLabelIn, type RunFacts } from '../../state/facts.js';
 import { selectedMessage } from '../../state/selected-message.js';
 import { type Page, pageRow, type State } from '../../state/state.js';
@@ -12,8 +12,6 @@ export function waitingMessagePage(state: State, facts: RunFacts): Page {
   if (flight === null) return { title: 'No message is selected', rows: [pageRow(null, 'The message waits no more.')] };
   const { key, to, message, sentAtMs, copies } = flight;
   const words = messageWords(message, wordingIn(facts));
-  // The words of a message cut a long command.
-  const { detail } = pictureOf(facts).labelOf(message);
   return {
     title: 'A waiting message',
     rows: [
@@ -21,7 +19,7 @@ export function waitingMessagePage(state: State, facts: RunFacts): Page {
       // The times of the picture are running time already.
       pageRow('sent', formatExactClock(sentAtMs)),
       pageRow('message', words),
-      ...(words.includes(detail) ? [] : [pageRow('content', detail)]),
+      ...contentRows(message, words, facts),
       ...(copies > 1 ? [pageRow('copies', `${copies}`)] : []),
     ],
   };

@@ -150,7 +150,7 @@ describe('the slot view', () => {
     const script = new LogScript();
     for (let slot = 0; slot < 5_200; slot++) script.votes(r0, '1.0', slot, '');
     const feed = feedOf(script.records);
-    const panes = createLivePanes(feed.eventLog, feed.messages, feed.turns);
+    const panes = createLivePanes(feed.eventLog, feed.messages, { turningPoints: feed.turns });
     const text = screenOf(open(120, 30), feed, factsOf(feed), panes).join('\n');
     expect(text).toMatch(/slots, [\d,]+ older dropped/);
   });
