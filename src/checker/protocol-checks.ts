@@ -4,7 +4,13 @@ import type { ClusterLayout } from '../paxos/layout.js';
 import type { Preset } from '../schema/preset.js';
 import type { NodeRecord, RunStartRecord, TraceRecord } from '../schema/trace.js';
 import type { ClusterView } from '../views/trace/node-view.js';
-import type { BatchedCall, LatestDecrees, VoterSet } from './certificate/decree-events.js';
+import type {
+  BatchedCall,
+  LatestDecrees,
+  VoterSet,
+  DecreeEvents,
+  HighestPromises,
+} from './certificate/decree-events.js';
 import type { Work } from './progress/work.js';
 import type { Obstacle } from './verdict/obstacle.js';
 import type { ExpectationState, PropertyName, PropertySentences, Verdict, Violation } from './verdict/verdict.js';
@@ -90,6 +96,7 @@ export type CertificateFold = {
   /** Called with each record in causal order. `senderLost` is true if the record of a message's sender is lost. */
   observeRecord(record: NodeRecord, senderLost: boolean): void;
   votersOf(decree: Decree): VoterSet;
+  promisesIn(events: DecreeEvents): HighestPromises;
   /** Absent if a value is not a batch of operations. */
   callsOf?(batch: string): readonly BatchedCall[];
 };

@@ -8,12 +8,13 @@ import { certificateParts } from '../checker/certificate/certificate-sentences.j
 import { sortAgreementFirst } from '../checker/verdict/verdict.js';
 import { propertySentenceOf } from '../protocols/checkers.js';
 import type { NodeId } from '../paxos/ballot.js';
+import { decreeOfRow } from '../views/diagram/row-text.js';
 import { protocolScreenOf } from '../protocols/screens.js';
 import { branchMilestones } from '../timeline/branch.js';
-import { whyDecided } from '../timeline/why-decided.js';
+import { type DecisionReasons, whyDecided } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { type Column, nameColumn } from '../tui/parts/column.js';
-import type { RunFacts } from '../tui/state/facts.js';
+import { decisionUnitIn, type RunFacts } from '../tui/state/facts.js';
 import { hasClientRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { type HeadlineFacts, headlineSpans, outcomeText } from '../tui/picture/headline.js';
@@ -184,15 +185,20 @@ export function showChecks(): void {
   bringIntoSight(elementById('evidence').hasChildNodes() ? 'evidence' : 'checked');
 }
 
-/**
- * Explains why the latest decided value was chosen: its ballot, its quorum and so on (the "certificate"). Each
- * timestamp in the explanation links to its event.
- */
-export function showCertificate({ feed }: RunStory, facts: RunFacts): void {
+/** Explains the slot or decree of a row. If the row names none, or is null, explains the latest chosen one. */
+export function reasonsAt({ feed, rows, rowEvents, diagramNames }: RunStory, row: number | null): DecisionReasons {
+  const shown = row === null ? undefined : rows[row];
+  const event = row === null ? feed.timeline.total : (rowEvents[row] ?? 0);
+  return whyDecided(feed.timeline, event, shown === undefined ? null : decreeOfRow(shown, diagramNames));
+}
+
+/** Shows why a value was chosen: its ballot, its quorum and so on. Each timestamp links to its event. */
+export function showCertificate(story: RunStory, facts: RunFacts, row: number | null): void {
   const { preset } = facts.cluster;
   if (preset === null) return;
   const isExplained = protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null;
-  const certificates = isExplained ? whyDecided(feed.timeline, facts.viewedEvent?.event ?? 0, null).certificates : [];
+  const reasons = isExplained ? reasonsAt(story, row) : null;
+  const { certificates = [] } = reasons ?? {};
   const parts = certificates.flatMap((certificate) => certificateParts(certificate, preset.configuration));
   fill(
     'certificate',
@@ -200,13 +206,16 @@ export function showCertificate({ feed }: RunStory, facts: RunFacts): void {
       ...(heading === '' ? [] : [create('h2', {}, heading)]),
       ...sentences.map((sentence) => create('p', {}, linkTimes(sentence))),
     ]),
-    parts.length === 0 ? create('p', {}, noCertificateText(facts, isExplained)) : null,
+    parts.length === 0 ? create('p', {}, noCertificateText(facts, reasons)) : null,
   );
 }
 
-function noCertificateText(facts: RunFacts, isExplained: boolean): string {
-  if (!isExplained) return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
+function noCertificateText(facts: RunFacts, reasons: DecisionReasons | null): string {
+  if (reasons === null)
+    return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
   const hasAllSteps = (facts.cluster.preset?.trace ?? 'steps') === 'steps';
   if (!hasAllSteps) return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
-  return 'Up to this event, the run shows no quorum of votes for any value.';
+  if (reasons.missingRecordsReason !== null)
+    return 'This run is too long to search here. Select a row that says CHOSEN.';
+  return `Up to this event, no value has a quorum of votes in ${decisionUnitIn(facts)} ${reasons.decree}.`;
 }

@@ -246,7 +246,7 @@ export class PlayPage {
     const moment = this.#story.feed.timeline.momentAt(this.#story.feed.timeline.total);
     showHeadline({ ...moment, elapsedMs: moment.cluster.lastRecordAtMs, playState: this.#state });
     showVerdict(moment, this.#story, null, true);
-    showCertificate(this.#story, factsAt(this.#story, this.#story.rows.length - 1, moment));
+    showCertificate(this.#story, factsAt(this.#story, this.#story.rows.length - 1, moment), null);
     this.#showPicture();
     this.#showMessages();
     this.#showFriends();

@@ -31,7 +31,7 @@ const lookBackIndexEntries = [1, 12] as const;
 
 /**
  * Finds the promises and votes that decided `decree`. If `decree` is null, explains the first decree that violates
- * agreement, or else the last decided decree.
+ * agreement, or else the last chosen decree.
  */
 export function whyDecided(
   timeline: Timeline,
@@ -64,7 +64,7 @@ function certificatesOf(
 ): DecreeCertificates {
   const certifier = new DecisionCertifier(decree);
   for (const record of records) certifier.fold(record);
-  const asked = decree ?? certifier.firstConflictingDecree() ?? certifier.lastDecided() ?? firstDecree;
+  const asked = decree ?? certifier.firstConflictingDecree() ?? certifier.lastChosen() ?? firstDecree;
   const decided = certifier.certificatesOf(asked);
   return { decree: asked, certificates: decided.length > 0 ? decided : certifier.certificatesFromVotes(asked) };
 }

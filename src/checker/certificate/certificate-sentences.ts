@@ -115,7 +115,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
 }
 
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
-  const { votes, quorum, proposal, acceptors } = certificate;
+  const { votes, quorum, proposal, acceptors, unboundAcceptors = [] } = certificate;
   const inBallot = `in ballot ${certificateNames.ballotText(proposal.ballot)}`;
   if (votes.length === 0) return ['No acceptor is known to have stored a vote for this value.'];
   const chosen = `${certificateNames.value(proposal.value)} ${inBallot}`;
@@ -131,8 +131,12 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     return `${what}. ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
   });
   const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
-  if (others.length === 0) return sentences;
-  return [...sentences, `${formatList(others.map(certificateNames.nodeLabel))} did not accept the value ${inBallot}.`];
+  const awaited = others.filter((acceptor) => unboundAcceptors.includes(acceptor));
+  const missing = others.filter((acceptor) => !awaited.includes(acceptor));
+  const say = (nodes: readonly NodeId[], verb: string): readonly string[] =>
+    nodes.length === 0 ? [] : [`${formatList(nodes.map(certificateNames.nodeLabel))} ${verb} the value ${inBallot}.`];
+  const notYet = `${awaited.length === 1 ? 'has' : 'have'} not yet accepted`;
+  return [...sentences, ...say(awaited, notYet), ...say(missing, 'did not accept')];
 }
 
 function earlierPromiseText(
@@ -220,9 +224,10 @@ function proposalSentence(
         : `${opening} at ${certificateNames.time(atMs)}, ${proposed}; ` +
             `the recording does not show which promises ${proposer} had received.`;
     }
+    const place = commands === undefined ? '' : ' for this slot';
     const freedom = isShort
       ? `That is too few: a quorum needs ${quorum.phase1} promises`
-      : `No promise reported a vote, so ${proposer} was free to propose any value`;
+      : `No promise reported a vote${place}, so ${proposer} was free to propose any value`;
     const free = silent ? `. ${freedom}` : `, although ${reports(promises)}`;
     return `${opening} ${who}, after receiving promises from ${heard}${free}.`;
   }

@@ -9,6 +9,7 @@
 import {
   type Ballot,
   type Decree,
+  type NodeId,
   type Proposal,
   compareBallots,
   formatBallot,
@@ -62,6 +63,8 @@ export type Certificate = VoterSet & {
   readonly knowers: readonly LearnedDecision[];
   /** The commands in a slot of a log. */
   readonly commands?: readonly BatchedCall[];
+  /** The acceptors that may still vote in this ballot, as they have promised no higher one. Absent once the run is over. */
+  readonly unboundAcceptors?: readonly NodeId[];
 };
 
 /** The progress of an undecided decree in its highest ballot. */
@@ -77,6 +80,7 @@ export class DecisionCertifier {
   #latest: LatestDecrees;
   /** Null before the `run` record, and for a protocol whose decisions we cannot explain. */
   #fold: CertificateFold | null = null;
+  #isOver = false;
   readonly #order = new CausalOrder({
     deliver: (record, senderLost) => this.#fold?.observeRecord(record, senderLost),
     // Ignores gaps in the trace. A certificate shows whatever records exist; reporting the gaps is the checker's job.
@@ -97,6 +101,7 @@ export class DecisionCertifier {
     }
     this.#order.fold(record);
     if (record.kind === 'end') this.#order.endTrace();
+    this.#isOver ||= record.kind === 'end';
   }
 
   /** Returns the latest decree with a known decision, or null. */
@@ -106,6 +111,14 @@ export class DecisionCertifier {
       if (learnedDecisions.length > 0 && (last === null || decree > last)) last = decree;
     }
     return last;
+  }
+
+  /** Like `lastDecided`, but a quorum of votes is enough. */
+  lastChosen(): Decree | null {
+    const chosen = [...this.#latest.allEvents()].filter(
+      (events) => events.learnedDecisions.length > 0 || this.#valuesFromVotes(events).length > 0,
+    );
+    return chosen.sort((a, b) => a.decree - b.decree).at(-1)?.decree ?? null;
   }
 
   /** Returns the lowest decree with two decided values, or null. */
@@ -183,6 +196,9 @@ export class DecisionCertifier {
     const request = requestOf(events, value, chain);
     const commands = this.#fold?.callsOf?.(value);
     const submissions = events.submissions.filter((submission) => submission.value === value).sort(byTime);
+    const isUnbound = (acceptor: NodeId): boolean =>
+      compareBallots(this.#fold?.promisesIn(events).beforeVoteOf(acceptor).promised ?? chosen.ballot, chosen.ballot) <=
+      0;
     return {
       decree: events.decree,
       proposal: chosen,
@@ -194,6 +210,7 @@ export class DecisionCertifier {
       request,
       knowers,
       ...(commands === undefined ? {} : { commands }),
+      ...(this.#isOver ? {} : { unboundAcceptors: acceptors.filter(isUnbound) }),
     };
   }
 }

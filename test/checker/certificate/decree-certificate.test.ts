@@ -88,7 +88,7 @@ describe('the certificate of an uncontested value', () => {
           'By then, a quorum (2 of 3 acceptors) had accepted it in ballot 1.p0.',
         'a2 accepted x in ballot 1.p0 at 0.007 s. a2 had promised no higher ballot.',
         'a3 accepted x in ballot 1.p0 at 0.008 s. a3 had promised no higher ballot.',
-        'a4 did not accept the value in ballot 1.p0.',
+        'a4 has not yet accepted the value in ballot 1.p0.',
         'Ballot 1.p0: p0 proposed x at 0.006 s, after receiving promises from a2 and a3. ' +
           'No promise reported a vote, so p0 was free to propose any value.',
         'c6 submitted x at 0.001 s. This request reached p0 at 0.002 s.',

@@ -41,7 +41,7 @@ test('a command that a second leader adopted is traced back to its client', () =
     '  Ballot 2.r1: r1 received promises from r1 and r2. ' +
       'In these, r1 reported a vote for "put a 2" in ballot 1.r0. So r1 proposed "put a 2" at T.',
     '  Ballot 1.r0 (earlier): r0 proposed "put a 2" at T, after receiving promises from r0 and r1. ' +
-      'No promise reported a vote, so r0 was free to propose any value.',
+      'No promise reported a vote for this slot, so r0 was free to propose any value.',
     '  c3 submitted "put a 2" at T.',
     '',
     'Who has learned the value',

@@ -6,7 +6,12 @@ import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
 import { readDisk, readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
-import type { DecreeEvents, LatestDecrees, VoterSet } from '../../../checker/certificate/decree-events.js';
+import type {
+  DecreeEvents,
+  HighestPromises,
+  LatestDecrees,
+  VoterSet,
+} from '../../../checker/certificate/decree-events.js';
 
 export class DecreeEventsFold {
   private readonly acceptors: ReadonlySet<NodeId>;
@@ -20,6 +25,10 @@ export class DecreeEventsFold {
 
   votersOf(): VoterSet {
     return { acceptors: this.layout.acceptors, quorum: singleDecreeQuorums(this.layout) };
+  }
+
+  promisesIn({ promises }: DecreeEvents): HighestPromises {
+    return promises;
   }
 
   observeRecord(record: NodeRecord, senderLost: boolean): void {

@@ -60,6 +60,10 @@ export class SlotEventsFold {
     return { acceptors: configuration.members.map(({ node }) => node), quorum: configuration.quorums };
   }
 
+  promisesIn(): HighestPromises {
+    return this.#highestPromises;
+  }
+
   /** Pairs each operation in the batch with the client's request. `call` is null if the trace lacks the request. */
   callsOf(batch: string): readonly BatchedCall[] {
     return (commandsOf(batch) ?? []).map(({ session, sequence, operation }) => {

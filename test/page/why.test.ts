@@ -1,0 +1,48 @@
+/** What `y` explains on an exported page. */
+// @module-tag slow
+import { describe, expect, test } from 'vitest';
+import { certificateLines } from '../../src/checker/certificate/certificate-sentences.js';
+import { reasonsAt } from '../../src/page/moment-pane.js';
+import { runStoryOf } from '../../src/page/run-story.js';
+import { testSeeds } from '../seeds.js';
+import { simulatedRecords } from './simulated-records.js';
+
+describe.each(['replicas', 'multicast'])('%s', (name) => {
+  test.each(testSeeds([4]))('at a CHOSEN row, it is that slot, though nobody knows (seed %i)', async (seed) => {
+    const story = runStoryOf(await simulatedRecords(name, seed));
+    const chosen = story.rows.flatMap(({ turningPoint: turn }, row) =>
+      turn?.type === 'chosen' && turn.count === 1 ? { row, ...turn } : [],
+    );
+    expect(chosen.length).toBeGreaterThan(2);
+    for (const { row, decree, proposal } of chosen)
+      expect(reasonsAt(story, row)).toMatchObject({ decree, certificates: [{ proposal }] });
+  });
+
+  test('no later row denies a quorum, unless it names another slot', async () => {
+    const story = runStoryOf(await simulatedRecords(name, 4));
+    let chosenBelow = 0;
+    for (const [row, { turningPoint: turn }] of story.rows.entries()) {
+      if (turn?.type === 'chosen') chosenBelow = Math.max(chosenBelow, turn.decree + turn.count);
+      const { decree, certificates } = reasonsAt(story, row);
+      if (certificates.length === 0) expect(decree).toBeGreaterThanOrEqual(chosenBelow);
+    }
+  });
+});
+
+test('without a row, it is the newest chosen slot, though nobody knows', async () => {
+  const records = await simulatedRecords('multicast', 4);
+  const row = runStoryOf(records).rows.findLast(({ turningPoint }) => turningPoint?.type === 'chosen');
+  const turn = row?.turningPoint?.type === 'chosen' ? row.turningPoint : expect.fail('nothing is chosen');
+  const { decree, certificates } = reasonsAt(runStoryOf(records.slice(0, row?.event)), null);
+  expect([decree, certificates[0]?.knowers]).toEqual([turn.decree + turn.count - 1, []]);
+});
+
+test('a vote that may still come is "not yet" cast', async () => {
+  const story = runStoryOf(await simulatedRecords('multicast', 4));
+  const row = story.rows.findIndex(({ turningPoint }) => turningPoint?.type === 'chosen');
+  const [certificate = expect.fail('no certificate')] = reasonsAt(story, row).certificates;
+  const { configuration } = story.feed.cluster.preset ?? expect.fail('no preset');
+  const text = certificateLines(certificate, configuration).join('\n');
+  expect(text).toMatch(/a\d has not yet accepted the value/);
+  expect(text).not.toContain('did not accept');
+});
