@@ -10,7 +10,7 @@ import { noFault } from '../../src/faults/settings.js';
 import { recordingLine } from '../../src/schema/released-names.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { runPreset } from '../../src/sim/seeds/run-seed.js';
-import { propertyFindings } from '../../src/cli/output/check-report.js';
+import { propertyFindings } from '../../src/checker/property-findings.js';
 import { traceOf } from '../guests/check/exchanges.js';
 import { a4, TraceScript, writesPromise } from '../checker/trace-script.js';
 import { verdictOf } from '../checker/verdict-of.js';
@@ -67,7 +67,9 @@ describe('a recording', () => {
     expect(verdict.violationCount).toBeGreaterThan(verdict.violations.length);
     const states = new Map(propertyFindings(verdict, 'decrees').map(({ property, state }) => [property, state]));
     expect(states.get('promise-monotone')).toBe('violated');
+    expect(states.get('progress')).toBe('not judged');
     states.delete('promise-monotone');
+    states.delete('progress');
     expect(new Set(states.values())).toEqual(new Set(['holds']));
   });
 

@@ -1,5 +1,7 @@
 /** Editing a recorded simulation in the web page. The page uses the same protocol code as the program. */
 import { describe, expect, test } from 'vitest';
+import { propertyFindings } from '../../src/checker/property-findings.js';
+import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import { type Branch, branchOf, changesUpTo } from '../../src/page/branch.js';
 import { type Change, formatAddress, nodeVerbsOf, parseAddress } from '../../src/page/changes.js';
 import { runSceneOf, type SceneMessage } from '../../src/page/run-scene.js';
@@ -280,4 +282,20 @@ test('the URL hash names an event and the changes before it', async () => {
   ]) {
     expect(parseAddress(hash, configuration)).toBeNull();
   }
+});
+
+test('progress holds only at the end of a run that reached it, and not in a blocked branch', async () => {
+  const statesBesideHolds = (verdict: Verdict): readonly string[] =>
+    propertyFindings(verdict, 'decrees').flatMap(({ property, state }) =>
+      state === 'holds' ? [] : `${property} ${state}`,
+    );
+  const records = await simulatedRecords('run3', 4);
+  const original = runStoryOf(records);
+  const { event, verdict } = momentAt(original, openingRowOf(original));
+  const blocked = branchWith(whatIfIn(records), [kill(1, event), kill(2, event)]).story;
+  expect([original.verdict, verdict, blocked.verdict].map(statesBesideHolds)).toEqual([
+    [],
+    ['progress not judged'],
+    ['progress blocked'],
+  ]);
 });

@@ -1,15 +1,8 @@
 /** Formats the per-property results of `check` as JSON, as text or as a JUnit report. */
 import { basename } from 'node:path';
 import { maxOf } from '../../collections/long-lists.js';
-import {
-  assumedLines,
-  type PropertyName,
-  unclaimedFaults,
-  type Verdict,
-  type Violation,
-} from '../../checker/verdict/verdict.js';
-import type { Progress } from '../../checker/verdict/progress.js';
-import { propertySentenceOf } from '../../protocols/checkers.js';
+import { assumedLines, unclaimedFaults, type Verdict, type Violation } from '../../checker/verdict/verdict.js';
+import type { PropertyFinding } from '../../checker/property-findings.js';
 import { escapeXml } from '../../recording/diagram/svg-element.js';
 import type { TraceLevel } from '../../schema/preset.js';
 import type { RunCost } from '../../schema/run-cost.js';
@@ -17,17 +10,8 @@ import { formatQuantity, formatThousands, shellQuoted } from '../../views/words/
 import { quotedBatchWords } from '../../views/words/log-words.js';
 import { printable } from '../../views/words/printable.js';
 import { notCheckedReason, violatedText } from './verdict-lines.js';
-import type { Protocol } from '../../protocols/layouts.js';
 import type { TextOf } from '../../paxos/encoding/value-bytes.js';
 import { ownCommand } from '../../system/own-command.js';
-
-export type PropertyFinding = {
-  readonly property: PropertyName;
-  readonly state: Verdict['state'] | 'not checked' | Progress['state'];
-  /** One sentence about the property. If progress is blocked or not judged, it says who waits, and why. */
-  readonly text: string;
-  readonly violations: readonly Violation[];
-};
 
 export type CheckReport = {
   readonly file: string;
@@ -91,25 +75,6 @@ const decreesShownMax = 8;
  */
 export const hasReplayMismatch = (core: ReplayFinding | null): core is ReplayFinding =>
   core?.isSame === true && core.difference !== null;
-
-export function propertyFindings(verdict: Verdict, protocol: Protocol): readonly PropertyFinding[] {
-  const { checked, notChecked, progress } = verdict;
-  // The state of each property that has no entry in `verdict.violations`. That list is capped, but it always keeps the
-  // first violation of every property. So no violated property is overlooked.
-  const stateOfOthers = verdict.unknown.length > 0 ? 'unknown' : 'holds';
-  const sentenceOf = (property: PropertyName): string => propertySentenceOf(protocol, property);
-  const judged = checked.map((property): PropertyFinding => {
-    const violations = verdict.violations.filter((violation) => violation.property === property);
-    const state = violations.length > 0 ? 'violated' : stateOfOthers;
-    if (property === 'progress' && state === 'holds' && progress !== undefined && progress.state !== 'holds')
-      return { property, ...progress, violations };
-    return { property, state, text: sentenceOf(property), violations };
-  });
-  const others = notChecked.map(
-    (property): PropertyFinding => ({ property, state: 'not checked', text: sentenceOf(property), violations: [] }),
-  );
-  return [...judged, ...others];
-}
 
 export function checkReportLines(report: CheckReport, textOf: TextOf): readonly string[] {
   const { file, preset, seed, records, nodes, cutShort, properties, unknown } = report;

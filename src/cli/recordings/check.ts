@@ -11,11 +11,11 @@ import { describeEffect } from '../../sim/scenario/notation/notation.js';
 import {
   type CheckReport,
   type ReplayFinding,
-  propertyFindings,
   hasReplayMismatch,
   checkReportJunit,
   checkReportLines,
 } from '../output/check-report.js';
+import { propertyFindings } from '../../checker/property-findings.js';
 import { RunCostFold } from '../../views/trace/run-cost.js';
 import { exitCodes } from '../basics/exit-codes.js';
 import type { Verdict } from '../../checker/verdict/verdict.js';

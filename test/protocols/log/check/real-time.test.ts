@@ -10,7 +10,7 @@ import {
   type OrderedOperation,
   RealTimeOrder,
 } from '../../../../src/protocols/log/check/real-time.js';
-import { propertyFindings } from '../../../../src/cli/output/check-report.js';
+import { propertyFindings } from '../../../../src/checker/property-findings.js';
 import { type NodeId, nodeId } from '../../../../src/paxos/ballot.js';
 import { createMachine } from '../../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
