@@ -63,6 +63,7 @@ describe('round=', () => {
     'deliver p0->a2 prepare',
     'deliver all rejected',
   ];
+  const decided = ['cluster friends=Amy,Ben,Cal', 'propose Amy value=x', ...Array<string>(5).fill('deliver all')];
 
   test.each([
     [[...prepared, 'ballot p0 round=1'], 'p0 is past round 1, and never goes back; use round=2 or higher'],
@@ -75,6 +76,11 @@ describe('round=', () => {
     [['propose c6 value=x to=a2 round=5'], 'a2 is not a proposer'],
     [['propose a2 value=x round=5'], 'a2 is not a client'],
     [['kill p0', 'propose c6 value=x round=5'], 'p0 is gone'],
+    [['ballot a2'], 'a2 is not a proposer'],
+    [['ballot p0'], 'p0 has not started a ballot yet; propose a value first'],
+    [[...prepared, 'restart p0', 'ballot p0'], 'p0 has not started a ballot since its restart'],
+    [[...decided, 'ballot Ben'], 'Ben already knows the decision'],
+    [[...decided, 'restart Ben', 'ballot Ben'], 'Ben already knows the decision'],
     [['cluster replicas=3 clients=1', 'propose c3 round=5 value=get k'], 'only single-decree Paxos has the option'],
   ])('%j is refused', (commands, reason) => {
     expect(failure(...commands).reason).toContain(reason);

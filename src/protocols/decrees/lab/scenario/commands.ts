@@ -50,24 +50,26 @@ export function ballotCommand(
   cluster: ScenarioCluster,
   { node: name, round }: MoveOf<'ballot'>,
 ): CommandResult {
-  const { world, trace } = cluster;
+  const { world, preset, trace } = cluster;
   return runWithNode(cluster, name, (node) => {
     const seat = world.nodes.byProcessKey.get(node);
     if (seat?.state !== 'up') return impossibleNow(`${name} is ${seat?.state === 'down' ? 'gone' : 'paused'}`);
+    if (!preset.configuration.proposers.includes(node)) return impossibleNow(`${name} is not a proposer`);
     const { currentDecree } = world.nodes;
-    const ballot = stepsSinceBoot(trace, node)
-      .flatMap((record) => ballotsStartedBy(record, node, currentDecree))
-      .at(-1);
-    if (ballot === undefined)
-      return impossibleNow(`${name} has not started a ballot yet; use "propose ${name} value=VALUE" first`);
+    const steps = stepsSinceBoot(trace, node);
+    const ballot = steps.flatMap((record) => ballotsStartedBy(record, node, currentDecree)).at(-1);
+    const decided = impossibleNow(`${name} already knows the decision, so it starts no new ballot`);
+    if (ballot === undefined) {
+      if (steps.some((step) => showsDecision(step, currentDecree))) return decided;
+      const when = seat.incarnation > 1 ? 'since its restart' : 'yet';
+      return impossibleNow(`${name} has not started a ballot ${when}; propose a value first`);
+    }
     const refusal = round === undefined ? null : skipToRound(cluster, node, round);
     if (refusal !== null) return refusal;
     const timer = { type: 'back-off', decree: currentDecree, ballot } as const;
     expireTimer(world.nodes, node, seat.incarnation, timer);
     const isBegun = scenario.newRecords.some((record) => ballotsStartedBy(record, node, currentDecree).length > 0);
-    return isBegun
-      ? describeNewRecords(scenario, cluster)
-      : impossibleNow(`${name} already knows the decision, so it starts no new ballot`);
+    return isBegun ? describeNewRecords(scenario, cluster) : decided;
   });
 }
 
@@ -112,6 +114,12 @@ function stepsSinceBoot(trace: readonly TraceRecord[], node: NodeId): readonly S
 
 const isStepOf = (record: TraceRecord, node: NodeId): record is StepRecord =>
   record.kind === 'step' && record.node === node;
+
+/** Whether the node decides in this step, or reads the decision from its disk. */
+const showsDecision = ({ input, effects }: StepRecord, decree: Decree): boolean =>
+  [...(input.type === 'boot' ? input.recovered : []), ...effects].some(
+    (each) => (each.type === 'decided' || each.type === 'decide') && each.decree === decree,
+  );
 
 function ballotsStartedBy(record: TraceRecord, node: NodeId, decree: Decree): readonly Ballot[] {
   if (!isStepOf(record, node)) return [];
