@@ -191,6 +191,17 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await tab.evaluate('location.hash')).toBe('');
   });
 
+  test.each([
+    ['#run2', 'run2 · simulation', ['P', 'y'], homeText, ''],
+    ['#run2', 'run2 · simulation', [':', ...'sim run3', 'Enter', 'y'], 'run3 · simulation', ''],
+    ['#lecture%20disk', '1 of', ['End'], /\b(\d) of \1\b/, '#lecture%20disk'],
+  ])('the address %s, which shows %s, names no run that %j leaves', async (address, first, keys, then, hash) => {
+    await page.open(address, first);
+    await page.press(...keys);
+    await page.see(then);
+    expect(await tab.evaluate('location.hash')).toBe(hash);
+  });
+
   test('nothing is offered that needs processes or files', async () => {
     const home = await page.open('', 'Enter starts 9 nodes and clients');
     expect(home).not.toMatch(/npx|process|ecordings|Protocols like your own/);

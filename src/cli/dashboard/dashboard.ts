@@ -117,6 +117,7 @@ async function startDashboard(
     savePlace: installation.savePlace,
     createLivePacking: installation.computer?.createLivePacking,
     copyText: installation.copyText,
+    onLeave: () => installation.putInAddress?.([]),
   });
   await guard?.dismiss();
   // The user chose when to end the run, so what was still to come needs no warning.

@@ -1,7 +1,7 @@
 /** Opens what the user chooses, returns to the home screen, and quits. */
 import type { Playground } from '../../schema/playground.js';
 import { openAtViolation } from '../state/guide.js';
-import type { HomeTarget } from '../state/menu.js';
+import { type HomeTarget, isSameTarget } from '../state/menu.js';
 import { newQuiz, withNextQuestion } from '../state/quiz.js';
 import { openInput, type State, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
@@ -50,6 +50,8 @@ export async function openTarget(context: CommandContext, to: HomeTarget): Promi
       store.dispatch({ type: 'say', text: found.reason, tone: 'error' });
       return;
     }
+    const { openedTarget } = store.state;
+    if (openedTarget === null || !isSameTarget(openedTarget, to)) context.onLeave?.();
     if (context.run !== null) await closeRun(context);
   }
   // The user may have quit while the target was being opened, or while the previous run was ending.
@@ -74,6 +76,7 @@ export async function checkTarget(context: CommandContext, to: HomeTarget): Prom
 }
 
 export async function leaveRun(context: CommandContext): Promise<void> {
+  context.onLeave?.();
   await closeRun(context);
   context.store.dispatch({ type: 'left' });
   context.store.showRun(null, null);
