@@ -16,13 +16,17 @@ export type Branch = {
   readonly changes: readonly ShownChange[];
   /** The row of the last change. */
   readonly row: number;
-  /** Such as "p2 killed and a3 cut off". */
-  readonly summary: string;
   /** What the reader must know about the last change. */
   readonly notice: string;
 };
 
-type ShownChange = { readonly change: Change; readonly row: number; readonly sentence: string | null };
+type ShownChange = {
+  readonly change: Change;
+  readonly row: number;
+  /** Such as "p2 killed". */
+  readonly name: string;
+  readonly sentence: string | null;
+};
 
 type Branched = { readonly ok: true; readonly branch: Branch } | { readonly ok: false; readonly reason: string };
 
@@ -35,15 +39,15 @@ export function branchOf(whatIf: WhatIf, wanted: readonly Change[]): Branched {
   const sinceEvent = made[0]?.recordCount ?? records.length;
   const events = made.map((each) => eventShowing(each, records));
   const story = runStoryOf(records, { changedAtEvent: sinceEvent, pinnedEvents: events });
-  const changes = made.map(({ change }, index) => ({
-    change,
-    row: story.rowAt(events[index] ?? 0),
-    sentence: changeSentence(change, story),
-  }));
   const { label } = story.diagramNames;
-  const parts = made.map(({ change }) => {
+  const changes = made.map(({ change }, index): ShownChange => {
     const sender = 'message' in change ? `${label(change.message.from)}'s message to ` : '';
-    return `${sender}${label(change.node)} ${changeNames[change.verb]}`;
+    return {
+      change,
+      row: story.rowAt(events[index] ?? 0),
+      name: `${sender}${label(change.node)} ${changeNames[change.verb]}`,
+      sentence: changeSentence(change, story),
+    };
   });
   const last = made.at(-1);
   const notice =
@@ -52,8 +56,11 @@ export function branchOf(whatIf: WhatIf, wanted: readonly Change[]): Branched {
         `event ${last.recordCount}. From there on, the run is simulated again.`
       : 'From this event on, the run is simulated with your change.';
   const row = changes.at(-1)?.row ?? 0;
-  return { ok: true, branch: { story, replay, sinceEvent, changes, row, summary: formatList(parts), notice } };
+  return { ok: true, branch: { story, replay, sinceEvent, changes, row, notice } };
 }
+
+/** Such as "p2 killed and a3 cut off". */
+export const summaryOf = (changes: readonly ShownChange[]): string => formatList(changes.map(({ name }) => name));
 
 /** The changes that the reader sees made at this row. A further change replaces the others. */
 export const changesUpTo = ({ changes }: Branch, row: number): readonly Change[] =>

@@ -4,11 +4,13 @@ import type { PageLecture } from './page-data.js';
 import { addBar } from './page-shell.js';
 import type { RunStory } from './run-story.js';
 
+type Way = { readonly row: number; readonly toRow: number; readonly direction: -1 | 1; readonly lastEvent: number };
+
 export class LectureBar {
   readonly #bar = create('nav', { id: 'lecture', 'aria-label': 'Steps of the lecture' });
   /** The steps of this page, each with its place in the lecture and its row, in the order of their rows. */
   readonly #ownSteps: readonly { readonly index: number; readonly event: number; readonly row: number }[];
-  /** The step that the reader has asked for. Among several steps of one row, it is the one that is shown. */
+  /** The step that the reader has asked for. Among several steps of the selected row, it is the one that is shown. */
   #wanted = -1;
   /** The place of the step that is shown. Null before the first step, and undefined if the bar shows no step. */
   #shown: number | null | undefined;
@@ -33,12 +35,26 @@ export class LectureBar {
     this.#wanted = this.#ownSteps.find((step) => step.event === event)?.index ?? -1;
   }
 
+  /**
+   * Asks for the first step on the way from `row` to `toRow`, and returns its row, or null if there is none. Steps that
+   * share a row come one by one. Those after `lastEvent` are passed.
+   */
+  wantStepOnWay({ row, toRow, direction, lastEvent }: Way): number | null {
+    const shown = this.#ownSteps.findIndex(({ index }) => index === this.#shown);
+    const next = this.#ownSteps
+      .filter((step, place) => step.event <= lastEvent && Math.sign(step.row - row || place - shown) === direction)
+      .at(direction === 1 ? 0 : -1);
+    if (next === undefined || Math.sign(next.row - toRow) === direction) return null;
+    this.#wanted = next.index;
+    return next.row;
+  }
+
   /** Shows the last step that has begun by this row. */
   show(row: number): void {
     const begunRow = this.#ownSteps.findLast((step) => step.row <= row)?.row;
     const steps = this.#ownSteps.filter((step) => step.row === begunRow);
-    const usual = row === begunRow ? steps[0] : steps.at(-1);
-    const index = (steps.find((step) => step.index === this.#wanted) ?? usual)?.index ?? null;
+    const atRow = steps.find((step) => step.index === this.#wanted) ?? steps[0];
+    const index = (row === begunRow ? atRow : steps.at(-1))?.index ?? null;
     if (index === this.#shown) return;
     this.#shown = index;
     const hadFocus = this.#bar.contains(document.activeElement);

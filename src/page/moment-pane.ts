@@ -3,10 +3,9 @@
  * value was decided.
  */
 import { asSentence } from '../faults/grammar/fault-command.js';
-import { assumedLines } from '../checker/verdict/verdict.js';
+import { assumedLines, sortAgreementFirst, type Verdict } from '../checker/verdict/verdict.js';
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
-import { sortAgreementFirst } from '../checker/verdict/verdict.js';
-import { propertySentenceOf } from '../protocols/checkers.js';
+import { type PropertyFinding, propertyFindings } from '../checker/property-findings.js';
 import type { NodeId } from '../paxos/ballot.js';
 import { protocolScreenOf } from '../protocols/screens.js';
 import { branchMilestones } from '../timeline/branch.js';
@@ -18,13 +17,22 @@ import { hasClientRow, tableOrder } from '../views/cluster/node-cells.js';
 import { isAlive, type NodeView } from '../views/trace/node-view.js';
 import { type HeadlineFacts, headlineSpans, outcomeText } from '../tui/picture/headline.js';
 import { isPhone, lookClasses } from './picture-pane.js';
-import { formatSeconds } from '../views/words/words.js';
+import { formatQuantity, formatSeconds } from '../views/words/words.js';
+import { type Branch, summaryOf } from './branch.js';
 import { button, create, elementById, fill, linkTimes } from './elements.js';
 import { bringIntoSight } from './page-shell.js';
 import type { RunStory } from './run-story.js';
 import { obstacleHeading } from '../checker/verdict/obstacle.js';
 
 const verdictTexts = { holds: '✓ Safety holds', violated: '✕ VIOLATED', unknown: '? Unknown' } as const;
+const findingMarks: { readonly [State in PropertyFinding['state']]: string } = {
+  holds: '✓',
+  violated: '✕ violated:',
+  unknown: '? unknown:',
+  blocked: 'progress is blocked:',
+  'not judged': 'progress is not judged:',
+  'not checked': 'not checked:',
+};
 /** The table has the columns of a dashboard of this width. */
 const dashboardColumns = { phone: 40, usual: 120 } as const;
 
@@ -85,29 +93,33 @@ export function showHeadline(facts: HeadlineFacts): void {
 /** Maximum number of milestones listed for each alternative run (branch) in a comparison. */
 const comparedMilestonesMax = 6;
 
-/**
- * Compares alternative runs (branches). For each branch, shows the outcome and the key events since the branches
- * diverged.
- */
-export function showComparison(branches: readonly (readonly [title: string, story: RunStory])[], since: number): void {
+/** Shows the outcomes of the branch and of the original run, and further down their key events since they diverged. */
+export function showComparison(recorded: RunStory, branch: Branch | null): void {
+  if (branch === null) {
+    fill('outcomes');
+    fill('branches');
+    return;
+  }
+  const { story, changes, sinceEvent } = branch;
+  fill('outcomes', outcomeOf(`Branch, with ${summaryOf(changes)}`, story), outcomeOf('Original run', recorded));
   fill(
     'branches',
-    branches.flatMap(([title, { feed, verdict, lastObstacle }]) => {
-      const facts = { ...feed, verdict: { ...verdict, ...lastObstacle }, elapsedMs: feed.cluster.lastRecordAtMs };
-      const milestones = branchMilestones(feed, since);
-      const more = milestones.length - comparedMilestonesMax;
-      return [
-        create('h2', {}, title),
-        create('p', {}, `${verdictTexts[verdict.state]}: ${outcomeText(facts)}`),
-        create(
-          'ul',
-          {},
-          milestones.slice(0, comparedMilestonesMax).map((text) => create('li', {}, text)),
-        ),
-        ...(more > 0 ? [create('p', {}, `and ${more} more`)] : []),
-      ];
-    }),
+    milestonesOf('In the branch', story, sinceEvent),
+    milestonesOf('In the original run', recorded, sinceEvent),
   );
+}
+
+function outcomeOf(title: string, { feed, verdict, lastObstacle }: RunStory): readonly HTMLElement[] {
+  const facts = { ...feed, verdict: { ...verdict, ...lastObstacle }, elapsedMs: feed.cluster.lastRecordAtMs };
+  return [create('h2', {}, title), create('p', {}, `${verdictTexts[verdict.state]}: ${outcomeText(facts)}`)];
+}
+
+function milestonesOf(title: string, { feed }: RunStory, since: number): readonly HTMLElement[] {
+  const milestones = branchMilestones(feed, since);
+  const more = milestones.length - comparedMilestonesMax;
+  const items = milestones.slice(0, comparedMilestonesMax).map((text) => create('li', {}, text));
+  if (items.length === 0) return [];
+  return [create('h2', {}, title), create('ul', {}, items), ...(more > 0 ? [create('p', {}, `and ${more} more`)] : [])];
 }
 
 /**
@@ -122,8 +134,12 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
     row === null
       ? whole.violations
       : sortAgreementFirst({ ...whole, violations: story.violationsUpTo(row) }).violations;
-  const stateSoFar = happened.length > 0 ? 'violated' : at.unknown.length > 0 ? 'unknown' : 'holds';
-  const verdict = hidesFuture ? ({ ...at, state: stateSoFar, violations: happened } as const) : whole;
+  const pending = formatQuantity(at.pending, 'event');
+  const pendingText = `the checker waits for the cause of ${pending}; a forged message has none`;
+  const unknown = at.pending > 0 ? [...at.unknown, pendingText] : at.unknown;
+  const open = unknown.length > 0 ? 'unknown' : 'holds';
+  const soFar: Verdict = { ...at, state: happened.length > 0 ? 'violated' : open, violations: happened, unknown };
+  const verdict = hidesFuture ? soFar : whole;
   const pill = elementById('verdict');
   pill.className = verdict.state;
   pill.textContent = verdictTexts[verdict.state];
@@ -153,12 +169,10 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
       ...(at.stuck === null ? [] : [`${obstacleHeading(at.obstacle)} yet: ${at.stuck}.`]),
     ].join(' '),
   );
-  const violated = new Set(verdict.violations.map(({ property }) => property));
-  const mark = verdict.unknown.length > 0 ? '? ' : '✓ ';
   fill(
     'properties',
-    verdict.checked.map((name) =>
-      create('li', {}, `${violated.has(name) ? '✕ violated: ' : mark}${propertySentenceOf(cluster.protocol, name)}`),
+    propertyFindings(verdict, cluster.protocol).map(({ state, text }) =>
+      create('li', {}, `${findingMarks[state]} ${text}`),
     ),
   );
   fill(
@@ -206,7 +220,10 @@ export function showCertificate({ feed }: RunStory, facts: RunFacts): void {
 
 function noCertificateText(facts: RunFacts, isExplained: boolean): string {
   if (!isExplained) return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
-  const hasAllSteps = (facts.cluster.preset?.trace ?? 'steps') === 'steps';
-  if (!hasAllSteps) return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
+  if (!hasAllSteps(facts))
+    return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
   return 'Up to this event, the run shows no quorum of votes for any value.';
 }
+
+export const hasAllSteps = ({ cluster }: Pick<RunFacts, 'cluster'>): boolean =>
+  (cluster.preset?.trace ?? 'steps') === 'steps';

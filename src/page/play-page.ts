@@ -1,6 +1,6 @@
 /** The playground as a web page. The user delivers every message, with the mouse or keyboard. */
 import { createMachine } from '../protocols/machines.js';
-import type { Playground, PlayMessage, PlayState } from '../schema/playground.js';
+import type { Playground, PlayMessage, PlayNode, PlayState } from '../schema/playground.js';
 import { createPlayground } from '../sim/play/create-playground.js';
 import { withRoundOption } from '../sim/scenario/move.js';
 import { parseMove } from '../sim/scenario/parse-move.js';
@@ -38,7 +38,7 @@ export class PlayPage {
         'Some friends use Paxos to choose a film. You are the network: you deliver every message. ' +
           `There are ${acceptorCount} acceptors among the friends, and any ${quorumSize} acceptors form a quorum.`,
     );
-    const film = create('input', { id: 'film', type: 'text', 'aria-label': 'value' });
+    const film = create('input', { id: 'film', type: 'text', 'aria-label': 'value' }) as HTMLInputElement;
     fill(
       'actions',
       create('b', { id: 'friend' }),
@@ -53,6 +53,10 @@ export class PlayPage {
       // While the field has the focus, no key of the page works.
       if (key === 'Enter' || key === 'Escape') elementById('diagram').focus({ preventScroll: true });
     });
+    const editValue = (): void => {
+      film.focus();
+      film.select();
+    };
     const undo = (): unknown => this.#playground.undo() || 'no move has been made';
     const redo = (): unknown => this.#playground.redo() || 'no move has been undone';
     startPage(
@@ -82,11 +86,19 @@ export class PlayPage {
           'drop all messages that have the same type as the selected message',
           () => this.#play(this.#chosenMessage?.dropSameTypeCommand),
         ],
-        ['p', 'make the selected node propose a value', () => elementById('film').focus()],
+        ['p', 'make the selected node propose a value', editValue],
         ['f', 'select the next node', () => this.#chooseFriend(this.#friend + 1)],
-        ['n', 'make the selected node start a new ballot', () => this.#startBallot(`ballot ${this.#friendName}`)],
-        ['X', 'crash the selected node', () => this.#playFriend('crash')],
-        ['r', 'restart the selected node; it remembers only what is on its disk', () => this.#playFriend('restart')],
+        [
+          'n',
+          'make the selected node start a new ballot',
+          () => this.#playFriend(withFreshRound(`ballot ${this.#friendName}`, this.#state)),
+        ],
+        ['X', 'crash the selected node', () => this.#playFriend(`crash ${this.#friendName}`)],
+        [
+          'r',
+          'restart the selected node; it remembers only what is on its disk',
+          () => this.#play(`restart ${this.#friendName}`),
+        ],
         [
           'y',
           'show the promises and votes that led to the chosen value',
@@ -163,18 +175,17 @@ export class PlayPage {
     return this.#state.friends[this.#friend]?.name ?? '';
   }
 
-  #playFriend(verb: string): void {
-    this.#play(`${verb} ${this.#friendName}`);
+  /** Plays a command of the selected node, unless the node is down or there is this other `problem`. */
+  #playFriend(command: string, problem: string | null = null): void {
+    const isDown = this.#state.friends[this.#friend]?.processState === 'gone';
+    const refusal = isDown ? `${this.#friendName} is down; restart it first` : problem;
+    this.#move(() => refusal ?? this.#playground.playCommand(command));
   }
 
   #propose(): void {
     const value = elementById<HTMLInputElement>('film').value.trim();
     const command = withFreshRound(`propose ${this.#friendName} value=${value}`, this.#state);
-    this.#move(() => problemOfValue(value, command) ?? this.#playground.playCommand(command));
-  }
-
-  #startBallot(command: string): void {
-    this.#play(withFreshRound(command, this.#state));
+    this.#playFriend(command, problemOfClient(this.#state.friends[this.#friend]) ?? problemOfValue(value, command));
   }
 
   #chooseMessage(index: number): void {
@@ -334,6 +345,11 @@ export class PlayPage {
       ),
     );
   }
+}
+
+function problemOfClient(friend: PlayNode | undefined): string | null {
+  if (friend?.canRequestValue === false) return `${friend.name} is not a client; select a client to submit a value`;
+  return friend?.processState === 'paused' ? `${friend.name} is paused` : null;
 }
 
 /** Returns why the command would not propose the value as it was typed, or null if it would. */

@@ -148,6 +148,7 @@ function highestDecreeIn(record: TraceRecord): number {
 //   first report of each decision and of each election result counts too.
 // - In a replicated log: a node campaigns or becomes leader, a ballot is pre-empted, the membership changes, a snapshot
 //   is installed, or a value from an earlier ballot is proposed again.
+// - In a run that shows no votes, such as that of a user's protocol: the first report of each decision.
 
 export class Milestones {
   /** The number of the newest election for which we have seen a `started` event. We ignore repeats of that event. */
@@ -158,6 +159,7 @@ export class Milestones {
   readonly #decided = new Set<Decree>();
   /** Whether a record with fault settings has been seen. The first such record is the initial state, not a change. */
   #hasFaults = false;
+  #hasVotes = false;
 
   /** Returns true if the record is a milestone. It must be called for every record in order. */
   fold(record: TraceRecord): boolean {
@@ -205,8 +207,11 @@ export class Milestones {
         this.#started = Math.max(this.#started, event.election);
         return isFirst;
       }
+      case 'accepted':
+        this.#hasVotes = true;
+        return false;
       case 'learned': {
-        if (!areDecisionsMilestones[this.#decisionUnit]) return false;
+        if (this.#hasVotes && !areDecisionsMilestones[this.#decisionUnit]) return false;
         const isFirst = !this.#decided.has(event.decree);
         this.#decided.add(event.decree);
         keepNewest(this.#decided, knownDecisionsMax);

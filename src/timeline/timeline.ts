@@ -181,7 +181,7 @@ export class Timeline {
    * Adds a record. Call this after all views have processed the record.
    *
    * @param lineFrom The id of the record's first line in the event log.
-   * @param isTurn Whether the record holds the vote that completes a quorum, so that a value is chosen.
+   * @param isTurn Whether the record makes another node the leader, or holds the vote that completes a quorum.
    * @param place The record's index in order of arrival.
    */
   add(record: TraceRecord, lineFrom: number, isTurn = false, place = this.total): void {

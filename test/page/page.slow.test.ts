@@ -106,7 +106,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await shown('sentence')).toMatch(/^a4 accepts 57/);
     await openRun2('#event-187');
     for (const key of 'fx') await tab.keyboard.press(key);
-    await waitFor(tab, `${drawn('✕')} && ${textOf('branches')}.includes("Branch, with p2's message to a3 lost")`);
+    await waitFor(tab, `${drawn('✕')} && ${textOf('outcomes')}.includes("Branch, with p2's message to a3 lost")`);
     await waitFor(tab, "location.hash.includes('drop')");
     const address = String(await tab.evaluate('location.hash'));
     expect(address).toMatch(/^#event-187,drop-a3-[\d.]+$/);
@@ -236,6 +236,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     ['sim', ...words, '--record', 'OUT.ndjson'],
     ['export', 'OUT.ndjson', '--as', 'html', '--out', 'OUT'],
   ];
+  writeFileSync(file('forged.txt'), 'cluster friends=Amy,Ben,Cal\ninject Amy->Ben accept 1.Amy = x\ndeliver all\n');
+  writeFileSync(file('roles.txt'), 'cluster proposers=1 acceptors=3 learners=1 clients=1\npause c5\n');
   const makers = {
     run2: sim('run2'),
     run3: sim('run3', '--seed', '4'),
@@ -245,6 +247,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     raft: sim('examples/raft.mjs'),
     live: [['export', path.join(import.meta.dirname, 'recordings/live-run.ndjson'), '--as', 'html', '--out', 'OUT']],
     duel: [['lecture', 'duel', '--handout', 'OUT']],
+    forged: [['play', file('forged.txt'), '--as', 'html', '--out', 'OUT']],
+    roles: [['play', file('roles.txt'), '--as', 'html', '--out', 'OUT']],
     play: [['play', 'case-1', '--as', 'html', '--out', 'OUT']],
     votes: [['play', '--votes', '(20,x) (20,x) -', '--as', 'html', '--out', 'OUT']],
   };
@@ -287,7 +291,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     }
     await press('G');
     expect(await shown('outcome')).toContain('BLOCKED');
-    expect(await shown('branches')).toContain('Branch, with a1 killed and a2 killed✓ Safety holds: BLOCKED');
+    expect(await shown('outcomes')).toContain('Branch, with a1 killed and a2 killed✓ Safety holds: BLOCKED');
+    expect(await shown('properties')).toMatch(/was chosenprogress is blocked: .* a1 and a2 stayed down$/);
     await select('a1');
     await press('r', 'G');
     const end = await shown('when');
@@ -295,6 +300,54 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await shown('shown')).toBe('Original run');
     await press('V');
     expect([await shown('shown'), await shown('when')]).toEqual(['Branch', end]);
+  });
+
+  test.each([
+    ['run3', '', [], /✓ every running learner and client learned the decision$/],
+    ['run3', '', ['h'], /was chosenprogress is not judged: the run has not ended yet$/],
+    ['votes', '', [], /was chosenprogress is not judged: the run has not ended yet$/],
+    ['counted', '', [], /not checked: every client got an answer/],
+    ['forged', '#step-3', [], /^[^✓]+$/],
+  ] as const)('the page %s%s, after %j, ticks only what was judged', async (kind, hash, keys, list) => {
+    await openKind(kind, hash);
+    await press(...keys);
+    expect(await shown('properties')).toMatch(list);
+    expect(await shown('verdict')).toBe(kind === 'forged' ? '? Unknown' : '✓ Safety holds');
+  });
+
+  test.each([800, 480])('after a change, both outcomes are in a window %i high, the branch first', async (height) => {
+    await openRun2('#event-133');
+    await setWindow(chromium, { ...wide, height });
+    await press('f', 'x');
+    expect(await shown('outcomes')).toMatch(/^Branch, with c13's .*DECIDED 232.*Original run.*DECIDED 57/);
+    const outcomes = await tab.locator('#outcomes').boundingBox();
+    const footer = await tab.locator('footer').boundingBox();
+    expect(Math.floor((outcomes?.y ?? 0) + (outcomes?.height ?? 0))).toBeLessThanOrEqual(Math.ceil(footer?.y ?? -1));
+  });
+
+  test.each([
+    [['.'], undefined],
+    [[','], 'a4 killed'],
+    [['V'], 'a3 killed and a4 killed'],
+  ])('after two kills and %j, a third one names what it replaces: %s', async (keys, replaced) => {
+    await openKind('run2', '#event-150,kill-a3,event-170,kill-a4');
+    await press(...keys);
+    await select('a5');
+    await press('X');
+    expect(await shown('outcomes')).toContain('a5 killed');
+    expect(/It replaces what you changed before: (.*)\.$/.exec(String(await shown('notice')))?.[1]).toBe(replaced);
+  });
+
+  test("} goes to the leader and the decisions of a user's protocol, or says that it has no marks", async () => {
+    await openKind('raft');
+    await press('g');
+    for (const sentence of [/role leader/, /decides no-op/, /decides .* in slot 1/]) {
+      await press('}');
+      expect(await shown('sentence')).toMatch(sentence);
+    }
+    await openKind('counted');
+    await press('{');
+    expect(await shown('notice')).toContain('Leaders and decisions are not marked');
   });
 
   test.each([
@@ -344,6 +397,33 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await isAt('Before step 1');
   });
 
+  test('the arrows and playing stop at each step of a lecture, also at steps of one event', async () => {
+    const moments = ['p0 proposes', 'event 90', 'event 90', 'event 90', '9s', '9s'];
+    const steps = moments.map((moment) => `until ${moment}\nSome text.\n`).join('\n');
+    writeFileSync(file('talk.txt'), `# Talk\nformat 2\n\nrun run3\n\n${steps}`);
+    await run('lecture', file('talk.txt'), '--handout', file('talk'));
+    await open(file('talk/run-1.html'));
+    const step = async (): Promise<number> => Number(/^Step (\d)/.exec(String(await shown('lecture')))?.[1] ?? 0);
+    async function stepsSeen(key: string): Promise<readonly number[]> {
+      const seen = new Set([await step()]);
+      for (let count = 0; count < 20; count++) {
+        await press(key);
+        seen.add(await step());
+      }
+      return [...seen];
+    }
+    expect(await stepsSeen('ArrowRight')).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(await stepsSeen('ArrowLeft')).toEqual([6, 5, 4, 3, 2, 1, 0]);
+    await open(file('talk/run-1.html'));
+    for (const next of [2, 3, 4]) {
+      await press('m');
+      await waitFor(tab, `${textOf('play')} === 'Play m'`);
+      expect(await step()).toBe(next);
+    }
+    await press('G', 'm');
+    expect([await step(), await shown('play')]).toEqual([6, 'Play m']);
+  });
+
   test('h keeps the current row in view, and tells nothing of the future', async () => {
     await openKind('run3');
     await press('h');
@@ -387,6 +467,25 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await tab.fill('#film', value);
     await tab.click('[data-act=propose]');
     expect(await shown(id)).toContain(text);
+  });
+
+  test('in the playground, what is typed after p replaces the value in the field', async () => {
+    await openKind('play');
+    await press('p', ...'Barbie', 'Enter');
+    expect(await shown('when')).toContain('submits "Barbie".');
+  });
+
+  test.each([
+    ['play', '', ['X', 'p', 'Enter'], 'Amy is down; restart it first'],
+    ['play', '', ['X', 'n'], 'Amy is down; restart it first'],
+    ['play', '', ['X', 'X'], 'Amy is down; restart it first'],
+    ['roles', '', ['p', 'Enter'], 'p0 is not a client; select a client to submit a value'],
+    ['roles', '#step-2', [...'fffff', 'p', 'Enter'], 'c5 is paused'],
+    ['votes', '', ['n'], 'A1 has not started a ballot since its restart; propose a value first'],
+  ] as const)('the page %s%s refuses %j with the true reason', async (kind, hash, keys, reason) => {
+    await openKind(kind, hash);
+    await press(...keys);
+    expect(await shown('notice')).toBe(`Not possible: ${reason}.`);
   });
 
   /** Clicks each button, each time from the state of `hash`. Returns the labels of those that changed nothing. */
