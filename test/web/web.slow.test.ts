@@ -194,7 +194,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   test.each([
     ['#run2', 'run2 · simulation', ['P', 'y'], homeText, ''],
     ['#run2', 'run2 · simulation', [':', ...'sim run3', 'Enter', 'y'], 'run3 · simulation', ''],
-    ['#lecture%20disk', '1 of', ['End'], /\b(\d) of \1\b/, '#lecture%20disk'],
+    ['#lecture%20disk', '1 of 8', Array<string>(5).fill('ArrowRight'), /SAFE .*6 of 8/s, '#lecture%20disk'],
   ])('the address %s, which shows %s, names no run that %j leaves', async (address, first, keys, then, hash) => {
     await page.open(address, first);
     await page.press(...keys);
