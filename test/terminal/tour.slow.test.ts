@@ -28,7 +28,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
     'R',
     /wiped\?/,
     'y',
-    /r2 \S+ joining/,
+    /r2 \S+ non-voter/,
     ':members remove r2 add r2\r',
   ],
   'one-order': [/Z go/, 'p', /Submit:/, 'hello\rZ'],

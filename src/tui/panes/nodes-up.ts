@@ -1,6 +1,12 @@
 /** The first row's count of running nodes. It counts those who vote, since with others a minority can look like a quorum. */
 import { tableOrder } from '../../views/cluster/node-cells.js';
-import { type ClusterView, currentConfiguration, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
+import {
+  type ClusterView,
+  currentConfiguration,
+  hasLostVote,
+  isNotResponding,
+  type NodeView,
+} from '../../views/trace/node-view.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { isDead } from '../state/faults-in-force.js';
 
@@ -19,16 +25,18 @@ export function nodesUp(cluster: ClusterView): NodesUp {
   const { noun, voters } = votersAmong(nodes, cluster);
   // A broadcast's quorum is a majority of all acceptors that it may have, started or not.
   const total = cluster.preset?.configuration.multicast?.acceptorsMax ?? voters.length;
-  const upCount = voters.filter((node) => node.processState === 'up' && !isNotResponding(node)).length;
+  const up = voters.filter((node) => node.processState === 'up' && !isNotResponding(node));
+  const count = up.filter((node) => !hasLostVote(node, cluster)).length;
+  const verb = count === up.length ? 'up' : 'can vote';
   // A client may stop when its work is done, and the end of a run stops all.
   const isDone = ({ processState, roles }: NodeView): boolean =>
     processState === 'stopped' && (cluster.endReason !== null || roles.includes('client'));
   const dead = nodes.filter((node) => isDead(node) && !isDone(node) && !voters.includes(node));
   const others = dead.length > namedOthersMax ? `${dead.length} others` : formatList(dead.map(({ label }) => label));
   return {
-    text: `${upCount} of ${formatQuantity(total, noun)} up`,
-    shortText: `${upCount} of ${total} up`,
-    areAllUp: upCount === total,
+    text: `${count} of ${formatQuantity(total, noun)} ${verb}`,
+    shortText: `${count} of ${total} ${verb}`,
+    areAllUp: count === total,
     othersText: dead.length === 0 ? '' : `${others} down`,
   };
 }

@@ -1,6 +1,6 @@
 /** Columns of the node table: their type, the columns that several protocols share, and the texts of the cells. */
 import { pushAll } from '../../collections/long-lists.js';
-import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
+import { hasLostVote, isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { notRespondingWord } from '../../views/words/not-responding.js';
 import { currentWaits, waitText } from '../../views/cluster/waits.js';
 import type { RunFacts } from '../state/facts.js';
@@ -156,11 +156,15 @@ export function stateCharacter(node: NodeView): string {
   return node.replica === null && node.userNode === undefined ? 'E' : 'L';
 }
 
+/** A replica, or a node that was started by hand, does not know at its start that it has lost a disk. */
+export const isWiped = (node: NodeView, { cluster }: RunFacts): boolean =>
+  node.mustAbstain || hasLostVote(node, cluster);
+
 /** The faults of the node, the most serious one first. The list is empty without faults. */
 function faultTexts(node: NodeView, facts: RunFacts, namesSide = true): readonly string[] {
   const faults: string[] = [];
   if (node.exitReason !== null) faults.push(node.exitReason);
-  if (node.mustAbstain) faults.push('wiped: no vote');
+  if (isWiped(node, facts)) faults.push('wiped: no vote');
   pushAll(faults, [...nodeTableFaultTexts(node), ...linkFaultTexts(node, facts, namesSide)]);
   if (node.refusedDatagrams > 0) faults.push(`${node.refusedDatagrams} refused`);
   return faults;
@@ -168,5 +172,5 @@ function faultTexts(node: NodeView, facts: RunFacts, namesSide = true): readonly
 
 /** The most serious fault of a running process, in one or two words. Undefined if it has no fault. */
 export function worstFaultText(node: NodeView, facts: RunFacts, namesSide = true): string | undefined {
-  return node.mustAbstain ? 'wiped' : faultTexts(node, facts, namesSide).find((text) => text !== node.exitReason);
+  return isWiped(node, facts) ? 'wiped' : faultTexts(node, facts, namesSide).find((text) => text !== node.exitReason);
 }

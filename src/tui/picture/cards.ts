@@ -16,7 +16,7 @@ import {
   processWord,
 } from '../../views/trace/node-view.js';
 import { type MessagePhase, messageName, messagePhase } from '../../views/words/message-words.js';
-import { worstFaultText } from '../parts/column.js';
+import { isWiped, worstFaultText } from '../parts/column.js';
 import type { RunFacts } from '../state/facts.js';
 import { lossWord, nodeTableFaultTexts } from '../state/faults-in-force.js';
 import type { LookName } from '../terminal/look.js';
@@ -68,7 +68,7 @@ export const shortStates: { readonly [State in Exclude<ProcessState, 'up'>]: str
 function shortState(node: NodeView, facts: RunFacts): string | undefined {
   if (isNotResponding(node)) return shortStates.unheard;
   if (node.processState !== 'up') return shortStates[node.processState];
-  return node.mustAbstain || nodeTableFaultTexts(node).length > 0 ? undefined : lossWord(node, facts);
+  return isWiped(node, facts) || nodeTableFaultTexts(node).length > 0 ? undefined : lossWord(node, facts);
 }
 
 export function cardOf(node: NodeView, facts: RunFacts, content: CardContent): Card {

@@ -85,7 +85,7 @@ function visibleFaultLines(
   const gap = rows >= itemRows.flat().length + plan.length + 5 ? [''] : [];
   const headings = (texts: readonly string[]): FaultLine[] => texts.map((text) => ({ text, index: null }));
   const lines = [
-    ...headings([headingRow(faultsInForceHeading(inForce, facts))]),
+    ...headings(wrapText(faultsInForceHeading(inForce, facts), width - 1).map(headingRow)),
     ...itemRows.slice(0, inForce).flat(),
     ...headings(plan.length === 0 ? [] : [...gap, ...plan]),
     ...headings([...gap, headingRow('Faults to add')]),

@@ -50,7 +50,7 @@ export function faultsInForce(facts: RunFacts): readonly Fault[] {
 export const isDead = ({ processState }: NodeView): boolean =>
   processState === 'killed' || processState === 'stopped' || processState === 'crashed';
 
-const isHalted = (node: NodeView): boolean => isDead(node) || node.processState === 'paused';
+export const isHalted = (node: NodeView): boolean => isDead(node) || node.processState === 'paused';
 
 /** The dead and the paused nodes. The end of a run stops all nodes, which is no fault. */
 export const haltedNodes = (facts: RunFacts): readonly NodeView[] =>

@@ -1,9 +1,13 @@
 /** A lost disk is the one fault that H cannot end. This says what helps instead, before the wipe and after it. */
 import { asSentence } from '../../faults/grammar/fault-command.js';
 import { type DiskLoss, diskLossOf, repairCommand } from '../../views/cluster/disk-loss.js';
-import type { NodeView } from '../../views/trace/node-view.js';
+import { hasFaults } from '../../views/trace/news.js';
+import { membershipStatusOf, type NodeView } from '../../views/trace/node-view.js';
 import { formatList } from '../../views/words/words.js';
 import type { RunFacts } from './facts.js';
+import { isHalted } from './faults-in-force.js';
+
+type AdvisedFacts = Pick<RunFacts, 'cluster'> & Partial<RunFacts>;
 
 /** Returns null if no node has lost its say with its disk. */
 export function lostDiskAdvice(facts: RunFacts): string | null {
@@ -11,10 +15,38 @@ export function lostDiskAdvice(facts: RunFacts): string | null {
   if (loss === null) return null;
   const { nodes, outlook } = loss;
   const fact = `H cannot bring back the ${nodes.length === 1 ? 'disk' : 'disks'} of ${labelsOf(loss)}.`;
-  if (!facts.mayControl) return fact;
-  if (outlook === 'repairable') return `${fact} Press p, and type: ${repairCommand(nodes[0])}`;
+  if (!mayAct(facts)) return fact;
+  if (outlook === 'repairable') {
+    const wiped = unrepairedOf(loss, facts);
+    return wiped === undefined ? fact : `${fact} ${asSentence(repairAdvice(wiped, facts))}`;
+  }
   if (outlook === 'tolerated') return `${fact} The others suffice${isAttached(facts) ? '' : '; S starts again'}.`;
   return `${fact} ${outlook === 'no-cluster' ? 'No cluster can form. ' : ''}${asSentence(newRunAdvice(facts))}`;
+}
+
+/** The ever shorter forms of what the second row says while a replica needs a repair. Empty if none does. */
+export function repairTexts(facts: AdvisedFacts, isStuck: boolean): readonly string[] {
+  const loss = diskLossOf(facts.cluster);
+  const wiped = loss === null ? undefined : unrepairedOf(loss, facts);
+  if (loss === null || wiped === undefined) return [];
+  if (loss.outlook !== 'repairable') {
+    const none = 'no repair can work';
+    const advice = mayAct(facts) ? `${none}: ${newRunAdvice(facts)}` : none;
+    return [`too few disks are left without ${labelsOf(loss)}, so ${advice}`, advice, none];
+  }
+  const fact = `${wiped.label} lost its disk`;
+  if (!mayAct(facts))
+    return [`${fact}, and needs "${repairCommand(wiped)}"`, `${wiped.label} needs "${repairCommand(wiped)}"`];
+  // The repair needs a client and a quorum, and the leader must have heard from the new disk.
+  const { faultSettings, nodes } = facts.cluster;
+  const isHindered = isStuck || hasFaults(faultSettings) || [...nodes.values()].some(isHalted);
+  const advice = repairAdvice(wiped, facts, isHindered ? 'end the faults, then ' : '');
+  return [
+    `${fact}. To let it vote again, ${advice}`,
+    `${fact}: ${advice}`,
+    `to repair ${wiped.label}, ${advice}`,
+    advice,
+  ];
 }
 
 /** What the cluster would be left with if this node were wiped. Null if there is nothing to do about it. */
@@ -39,7 +71,27 @@ export function wipeOutlook(node: NodeView, facts: RunFacts): string | null {
 
 const labelsOf = ({ nodes }: DiskLoss): string => formatList(nodes.map(({ label }) => label));
 
-const isAttached = ({ kind, ownsProcesses }: RunFacts): boolean => kind === 'live' && !ownsProcesses;
+const unrepairedOf = ({ nodes }: DiskLoss, { cluster: { logView } }: AdvisedFacts): NodeView | undefined =>
+  nodes.find(
+    ({ node, roles, replica }) =>
+      logView !== null &&
+      roles.includes('replica') &&
+      membershipStatusOf(node, replica?.diskId ?? null, logView) === 'wiped',
+  );
 
-const newRunAdvice = (facts: RunFacts): string =>
-  isAttached(facts) ? 'start a new cluster' : 'press S to start the run again';
+/** Beside replicas that were started by hand, the dashboard may have no client to send the command through. */
+function repairAdvice(wiped: NodeView, { cluster }: AdvisedFacts, first = ''): string {
+  if (!cluster.isManuallyStarted) return `${first}type ":${repairCommand(wiped)}"`;
+  const isSomeUnheard = [...cluster.nodes.values()].some(
+    ({ roles, processState }) => roles.includes('replica') && processState === 'unheard',
+  );
+  return `${isSomeUnheard ? 'with all replicas up, ' : first}type "${repairCommand({ label: String(wiped.node) })}" in a client`;
+}
+
+const mayAct = ({ mayControl, viewedEvent }: AdvisedFacts): boolean =>
+  mayControl === true && viewedEvent?.isPast !== true;
+
+const isAttached = ({ kind, ownsProcesses }: AdvisedFacts): boolean => kind === 'live' && !ownsProcesses;
+
+const newRunAdvice = (facts: AdvisedFacts): string =>
+  isAttached(facts) ? 'start a new cluster, and attach again' : 'press S to start the run again';

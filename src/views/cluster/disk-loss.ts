@@ -46,7 +46,7 @@ export function diskLossOf(cluster: ClusterView, wiping?: NodeView): DiskLoss | 
 }
 
 /** The command that makes a replica a member again, with its new disk. */
-export const repairCommand = ({ label }: NodeView): string => `members remove ${label} add ${label}`;
+export const repairCommand = ({ label }: Pick<NodeView, 'label'>): string => `members remove ${label} add ${label}`;
 
 const membersOf = (log: LogClusterView): readonly number[] =>
   currentConfiguration(log)?.members.map(({ node }) => node) ?? [];

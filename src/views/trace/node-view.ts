@@ -311,19 +311,20 @@ export function pendingConfigurations(log: LogClusterView): readonly MemberConfi
   return now === null ? [] : log.configurations.filter(({ number }) => number > now.number);
 }
 
-export type MembershipStatus = 'member' | 'joiner' | 'removed';
+/** A 'wiped' node is a member with another disk than this one, and no decided change adds or removes it. */
+export type MembershipStatus = 'member' | 'joiner' | 'removed' | 'wiped';
 
-/**
- * Classifies a node as a current member, a former member ('removed') or a joining node. A member that lost its disk
- * counts as a joining node.
- */
 export function membershipStatusOf(node: NodeId, disk: string | null, log: LogClusterView): MembershipStatus {
   const holds = ({ members }: MemberConfiguration): boolean =>
     members.some((member) => member.node === node && (disk === null || member.disk === disk));
   const now = currentConfiguration(log);
   if (now === null) return log.settings.members.includes(node) ? 'member' : 'joiner';
   if (holds(now)) return 'member';
-  return log.configurations.some((each) => each.number < now.number && holds(each)) ? 'removed' : 'joiner';
+  const names = ({ members }: MemberConfiguration): boolean => members.some((member) => member.node === node);
+  const newest = log.configurations.at(-1) ?? now;
+  if (holds(newest)) return 'joiner';
+  if (names(newest)) return 'wiped';
+  return log.configurations.some(names) ? 'removed' : 'joiner';
 }
 
 /** Whether the node would vote or propose, had it not lost its disk. */

@@ -94,12 +94,16 @@ function compareWithRow(node: NodeView, card: Card, facts: RunFacts, check: Chec
   const about = { card, role, state, decided };
   const standing = card.standing?.text.toLowerCase();
   if (card.presence === 'dead') {
-    check('dead', state === card.trouble?.text && [node.roles[0], 'joining', 'removed'].includes(role), about);
+    check(
+      'dead',
+      state === card.trouble?.text && [node.roles[0], 'joining', 'removed', 'non-voter'].includes(role),
+      about,
+    );
   } else if (card.isStandingRole === true && isAlive(node)) {
     // A follower's card has its state in place of its role. The table prefers a countdown to "catching up".
     const isState = standing === 'catching up' || (standing === 'cut off' && state === standing);
     check(role, standing === role || (isState && ['follower', 'standby'].includes(role)), about);
-    check('leader', (role === 'leader') === node.isLeader || ['joining', 'removed'].includes(role), about);
+    check('leader', (role === 'leader') === node.isLeader || ['joining', 'removed', 'non-voter'].includes(role), about);
   }
   if (!card.rows.some(({ label }) => label === 'decided')) return;
   // Beside the log stands `card.decided`.

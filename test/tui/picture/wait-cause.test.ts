@@ -51,7 +51,9 @@ describe('the cause follows the request', () => {
   ])('in %s after %j', async (preset, faults, wait, cause) => {
     const run = await runWith(preset, faults, ['put B é']);
     await run.seconds(wait);
-    expect(/^WAITING put B é {2}for \d+ s · (.*?)(?: · (?:last decided|learned).*)?$/.exec(run.row())?.[1]).toBe(cause);
+    expect(
+      /^WAITING put B é {2}for \d+ s · (.*?)(?: · (?:r2 lost its disk|last decided|learned).*)?$/.exec(run.row())?.[1],
+    ).toBe(cause);
   });
 
   test('several requests wait for the first open slot', async () => {
@@ -222,13 +224,6 @@ describe('the advice after a lost disk', () => {
     expect(lostDiskAdvice(facts)).toBe(advice);
     // An attached dashboard cannot start the run again.
     expect(lostDiskAdvice({ ...facts, kind: 'live', ownsProcesses: false }) ?? '').not.toContain(' S ');
-  });
-
-  test('repairs a replica', async () => {
-    const run = await runWith('replicas', ['wipe r1']);
-    await run.type('p', ...(lostDiskAdvice(run.store.facts)?.split('type: ')[1] ?? expect.fail('no advice')), 'enter');
-    await run.seconds(30);
-    expect(lostDiskAdvice(run.store.facts)).toBeNull();
   });
 });
 

@@ -143,6 +143,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
 const membershipTexts = {
   member: 'yes: this replica is a member of the cluster',
   joiner: 'no: this replica copies the log, but its votes do not count yet',
+  wiped: 'no: this replica lost its disk, and must be removed and added again before its votes count',
   removed: 'no: this replica was removed from the cluster, so its votes do not count',
 } as const;
 

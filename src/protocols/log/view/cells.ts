@@ -66,7 +66,7 @@ export function logCellText(node: NodeView, facts: ShownRun): string {
   const lagging = lagText(node, facts);
   const slot = replica?.lastAppliedSlot ?? null;
   const role = slotRoleOf(node, facts);
-  // Joining and removed replicas show their role instead of the last applied slot.
-  if (slot === null || role === 'joining' || role === 'removed') return role;
+  // Replicas that do not vote show their role instead of the last applied slot.
+  if (slot === null || role === 'joining' || role === 'removed' || role === 'non-voter') return role;
   return lagging === '' ? `${slot}` : `${slot} lag ${lagging}`;
 }

@@ -12,7 +12,11 @@ import {
   slotsBehind,
 } from '../../../views/trace/node-view.js';
 
-type SlotRole = Role | 'leader' | 'candidate' | 'old leader' | 'follower' | 'standby' | 'joining' | 'removed';
+const nonVoterRoles = { joiner: 'joining', removed: 'removed', wiped: 'non-voter' } as const;
+
+type NonVoterRole = (typeof nonVoterRoles)[keyof typeof nonVoterRoles];
+
+type SlotRole = Role | 'leader' | 'candidate' | 'old leader' | 'follower' | 'standby' | NonVoterRole;
 
 type SlotQuorums = { readonly voters: readonly NodeId[]; readonly phase1: number; readonly phase2: number };
 
@@ -53,7 +57,7 @@ export function slotRoleOf(node: NodeView, run: ShownRun): SlotRole {
   const [kind = 'client'] = node.roles;
   if (kind === 'replica') {
     const membership = membershipStatusOf(node.node, node.replica?.diskId ?? null, logViewOf(run));
-    if (membership !== 'member') return membership === 'joiner' ? 'joining' : 'removed';
+    if (membership !== 'member') return nonVoterRoles[membership];
   }
   if ((kind !== 'replica' && kind !== 'proposer') || !isAlive(node)) return kind;
   if (node.isLeader) return 'leader';

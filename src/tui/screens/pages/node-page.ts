@@ -3,7 +3,14 @@ import type { Fault } from '../../../faults/grammar/fault.js';
 import { type NodeView, processWord } from '../../../views/trace/node-view.js';
 import { type Page, type PageRow, pageRow } from '../../state/state.js';
 import { isHostedRun, type RunFacts, nodesOf } from '../../state/facts.js';
-import { affectsNode, faultSentence, faultsInForce } from '../../state/faults-in-force.js';
+import {
+  affectsNode,
+  describeHaltedNode,
+  faultSentence,
+  faultsInForce,
+  haltedNodes,
+} from '../../state/faults-in-force.js';
+import { isWiped } from '../../parts/column.js';
 import { formatCount, formatThousands } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 
@@ -32,17 +39,20 @@ export function nodePage(node: NodeView, facts: RunFacts): Page {
       ...faultRows(
         faultsInForce(facts).filter((fault) => affectsNode(fault, node)),
         facts,
+        [node],
       ),
     ],
   };
 }
 
-export function faultRows(
-  faults: readonly Fault[],
-  facts: RunFacts,
-  firstTexts: readonly string[] = [],
-): readonly PageRow[] {
-  const texts = [...firstTexts, ...faults.map((fault) => faultSentence(fault, nodesOf(facts), facts.cluster.pace))];
+/** Lists the faults of these nodes' processes and disks, and then `faults`. */
+export function faultRows(faults: readonly Fault[], facts: RunFacts, nodes: readonly NodeView[]): readonly PageRow[] {
+  const halted = haltedNodes(facts).filter((node) => nodes.includes(node));
+  const texts = [
+    ...halted.map((node) => describeHaltedNode(node).sentence),
+    ...nodes.filter((node) => isWiped(node, facts)).map(({ label }) => `${label} lost its disk`),
+    ...faults.map((fault) => faultSentence(fault, nodesOf(facts), facts.cluster.pace)),
+  ];
   if (texts.length === 0) return [pageRow('faults', 'none')];
   return texts.map((text, index) => pageRow(index === 0 ? 'faults' : '', text));
 }

@@ -1,8 +1,8 @@
 /** The page about the run itself: its seed, its faults, and the address for a second dashboard. */
 import { isOnSteps, type Page, pageRow, type State } from '../../state/state.js';
-import type { RunFacts } from '../../state/facts.js';
+import { nodesOf, type RunFacts } from '../../state/facts.js';
 import { faultRows } from './node-page.js';
-import { describeHaltedNode, faultsInForce, haltedNodes } from '../../state/faults-in-force.js';
+import { faultsInForce } from '../../state/faults-in-force.js';
 import { formatThousands, shellQuoted } from '../../../views/words/words.js';
 import { headlineOf } from '../../picture/headline.js';
 import { paces } from '../../../faults/pace.js';
@@ -59,11 +59,7 @@ export function runPage(state: State, facts: RunFacts): Page {
       ...facts.verdict.unknown.map((reason, index) => pageRow(index === 0 ? 'unknown' : '', reason)),
       ...checkedPropertyRows(facts),
       ...(facts.verdict.limits ?? []).map((limit) => pageRow('note', limit)),
-      ...faultRows(
-        faultsInForce(facts),
-        facts,
-        haltedNodes(facts).map((node) => describeHaltedNode(node).sentence),
-      ),
+      ...faultRows(faultsInForce(facts), facts, nodesOf(facts)),
       ...plannedEntries(facts).map(({ when, command }, index) =>
         pageRow(index === 0 ? 'planned' : '', `${command}, ${when}`),
       ),

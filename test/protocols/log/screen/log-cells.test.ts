@@ -70,7 +70,8 @@ function roleOf(open: ReadonlyMap<NodeId, Open>, top: number, node: NodeId): 'me
   const holds = ({ members }: (typeof known)[number]): boolean => members.some((member) => member.node === node);
   const [now] = begun;
   if (now === undefined || holds(now)) return 'member';
-  return begun.some(holds) ? 'removed' : 'joining';
+  const [newest = now] = known.toSorted((a, b) => b.number - a.number);
+  return !holds(newest) && known.some(holds) ? 'removed' : 'joining';
 }
 
 test.each(testSeeds([1, 3, 4]))('the node table matches the replicas during membership changes (seed %i)', (seed) => {
