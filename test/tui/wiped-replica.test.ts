@@ -104,3 +104,16 @@ test('a spare replica is joining, and one that was wiped and removed is not', as
   expect(['r1', 'r3'].map((label) => roleOf(store.facts, label))).toEqual(['removed', 'joining']);
   expect(header()).not.toMatch(/can vote|type "/);
 });
+
+test.each([
+  [[], '3 members from slot 36 on: r0, r2 and r1'],
+  [['f=2'], '5 members from slot 36 on: r0, r2, r3, r4 and r1'],
+])('with %j, the second row has no disk id during a repair, and all members after it', async (set, answer) => {
+  const { header, type, pass } = await runWith('replicas', ['wipe r1'], set);
+  await type(...typedIn(header()), 'enter');
+  for (let steps = 0; steps < 200; steps++) {
+    expect(header()).not.toMatch(/1:[0-9a-f]{4}/);
+    await pass(100);
+  }
+  expect(header()).toContain(answer);
+});

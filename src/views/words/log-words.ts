@@ -15,9 +15,11 @@ const shownCommandsMax = 3;
 export const batchWords = (batch: string, textOf: TextOf): Text =>
   formatBatch(batch, textOf, ({ operation }) => shortOperation(operation));
 
-/** Like `batchWords`, but no operation is cut. */
+/** Like `batchWords`, but no operation is cut, and a membership change is as its client sent it. */
 export const wholeBatchWords = (batch: string, textOf: TextOf): Text =>
-  formatBatch(batch, textOf, ({ operation }) => wholeOperation(operation));
+  formatBatch(batch, textOf, ({ operation }) =>
+    wholeOperation(operation.startsWith('members ') ? withoutDiskIds(operation) : operation),
+  );
 
 /** The one operation of a batch, or else how many it has, as in "12 commands". */
 export function briefBatchWords(batch: string, textOf: TextOf, noun: string): Text {

@@ -111,11 +111,12 @@ export function exceededLimitReason(recorded: string): string | null {
   return isExcess ? sentenceOf(refusalSentences, result) : null;
 }
 
-/** Names the replicas in the result of a membership change: "from slot 9 on, the members are r0 and r1". */
+/** Words the result of a membership change: "2 members from slot 9 on: r0 and r1". A cut list keeps its count. */
 export function withMemberNames(recorded: string): string {
   const result = results.read(recorded);
   if (result?.kind !== 'members-changed') return recorded;
-  return `from slot ${result.from} on, the members are ${formatList(result.nodes.split(', ').map((id) => `r${id}`))}`;
+  const names = result.nodes.split(', ').map((id) => `r${id}`);
+  return `${formatQuantity(names.length, 'member')} from slot ${result.from} on: ${formatList(names)}`;
 }
 
 /** Returns why an operation failed, or null if the result does not report a failure. */

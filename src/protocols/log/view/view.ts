@@ -1,4 +1,5 @@
 /** How runs of a replicated log are shown. */
+import { isMembersOperation } from '../core/membership/membership.js';
 import { logProspects } from './prospects.js';
 import { logAwaited } from './awaited.js';
 import { slotNews } from '../../slots/view/news.js';
@@ -47,7 +48,10 @@ function operationOutcome(typed: TypedCommand, run: ShownRun): TypedOutcome | nu
   const { slot, isDecided, isRead, answer } = typed;
   const operation = quotedValue(typed.operation);
   if (answer === null) return unansweredOutcome(operation, typed, run);
-  const result = `is answered: ${quotedValue(resultText(typed.operation, answer, logViewOf(run).settings.app))}`;
+  const words = resultText(typed.operation, answer, logViewOf(run).settings.app);
+  // The answer to a membership change says what it is about, and needs the room.
+  if (isMembersOperation(typed.operation)) return { text: words, slot: isDecided ? slot : null, tone: 'good' };
+  const result = `is answered: ${quotedValue(words)}`;
   const where = isDecided ? `, in slot ${slot}` : isRead ? '. A read takes no slot' : '';
   const besideDecision = { value: typed.operation, slot, text: `it ${result}` };
   return { text: `${operation} ${result}${where}`, slot: isDecided ? slot : null, besideDecision, tone: 'good' };
