@@ -2,10 +2,14 @@
  * The user can rewind a simulation and continue it differently, which creates a branch. This file lists a branch's main
  * events and their times.
  */
-import { textWithSubject } from '../views/sentences/sentence.js';
+import { type Sentence, textWithSubject } from '../views/sentences/sentence.js';
 import { diagramNamesOf, turningPointWords } from '../views/diagram/row-text.js';
 import { formatExactClock } from '../views/words/words.js';
 import type { RecordFeed } from './feed.js';
+
+/** A fault, or what happened to a message that the user could see waiting. Other losses have the level `debug`. */
+const isCause = ({ isFault, receiver, level }: Sentence): boolean =>
+  isFault === true || (receiver !== undefined && level !== 'debug');
 
 export function branchMilestones(
   { cluster, eventLog, timeline, turns }: Pick<RecordFeed, 'cluster' | 'eventLog' | 'timeline' | 'turns'>,
@@ -18,7 +22,7 @@ export function branchMilestones(
   const { preset } = cluster;
   const diagramNames = preset === null ? null : diagramNamesOf(preset.configuration);
   const told = eventLog.lines
-    .filter(({ event, level, isFault }) => (matter.has(event) && level !== 'debug') || (isFault && event > since))
+    .filter((line) => (matter.has(line.event) && line.level !== 'debug') || (isCause(line) && line.event > since))
     .map(({ event, atMs, label, text }) => ({
       event,
       text: `${formatExactClock(atMs)} ${textWithSubject({ label, text })}`,

@@ -78,6 +78,19 @@ test('the comparison calls a blocked branch as its headline does', async () => {
   expect(pageOf(user)).toMatch(/SAFE, DECIDED 57.*│.*SAFE, BLOCKED tea/);
 });
 
+test('the comparison lists the messages that the user has dropped, and no random losses', async () => {
+  const user = await open('run3');
+  for (let presses = 0; presses < 20 && !user.secondRow().includes('p0 proposes'); presses++) await user.press('left');
+  await user.press('A', 'Z', 'down');
+  await user.press('backspace', 'backspace', 'backspace');
+  await user.type(':', 'loss 50%');
+  await user.press('Z');
+  await user.wait();
+  await user.press('V');
+  expect(pageOf(user).match(/│.*accept.* is dropped/g)).toHaveLength(3);
+  expect(pageOf(user)).not.toContain('is lost');
+});
+
 describe('u ends the loss', () => {
   test.each([
     ['in the branch', []],
