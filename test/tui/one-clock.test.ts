@@ -5,6 +5,7 @@ import type { TraceRecord } from '../../src/schema/trace.js';
 import { clockCell, eventAtTypedTime } from '../../src/tui/state/clock.js';
 import { recordsOf } from './picture/runs.js';
 import { factsOf, feedOf, headerRows, press, screenOf, stateAt } from './scene.js';
+import { openDashboard } from './simulated-dashboard.js';
 
 const [pausedAtMs, hourMs] = [1_500, 3_600_000];
 const records = await recordsOf('run3', { untilMs: 20_000 });
@@ -65,4 +66,11 @@ test.each([
   [60_000_000, ' 1000:00'],
 ])('%i ms fill the column as "%s"', (atMs, text) => {
   expect(clockCell(factsOf(brief), atMs)).toBe(text);
+});
+
+test('a paused simulation keeps its clock in the first row', async () => {
+  const { header, pass, type } = await openDashboard('run3');
+  await pass(1_000);
+  await type('Z');
+  expect(header()).toMatch(/PAUSED .* 0:0\d\.\d{3}\n/);
 });
