@@ -112,6 +112,9 @@ describe('valid fault commands', () => {
 
 describe('an invalid fault command has an error message', () => {
   test.each([
+    ['loss 2,5', '"2,5" is not a number. Write it without a comma, as in 2.5 or 1000.'],
+    ['delay 1,5s', '"1,5s" is not a number. Write it without a comma, as in 2.5 or 1000.'],
+    ['burst 5% leave 0,5', '"0,5" is not a number. Write it without a comma, as in 2.5 or 1000.'],
     ['loss 200', 'A loss must be from 0 to 100%, such as 20% or 0.2.'],
     [
       'loss a9 20%',
