@@ -46,7 +46,15 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
     <ErrorBoundary onError={fail}>
       <Root store={store} canvas={parts.canvas} glyphs={parts.glyphs} player={parts.player} />
     </ErrorBoundary>,
-    { stdout: parts.sink, stdin: process.stdin, debug: true, exitOnCtrlC: false, patchConsole: false },
+    // Ink's output for screen readers has no layout, and our painted rows need one.
+    {
+      stdout: parts.sink,
+      stdin: process.stdin,
+      debug: true,
+      exitOnCtrlC: false,
+      patchConsole: false,
+      isScreenReaderEnabled: false,
+    },
   );
   const removeListeners = listenToTerminal({
     screen,

@@ -155,3 +155,12 @@ test('a click may arrive together with a key that changes the layout', async ({ 
   await Promise.race([terminal.until(/\[3 Messages/), terminal.exited]);
   expect(terminal.screen().join('\n')).toContain('[3 Messages');
 });
+
+test("Ink's mode for screen readers does not take the table apart", async ({ onTestFinished }) => {
+  terminal = openProgram(['run3', '--sim', '--pace', 'full'], size, { INK_SCREEN_READER: 'true' });
+  onTestFinished(() => terminal.close());
+  await terminal.until(/DECIDED/);
+  terminal.press('1p');
+  await terminal.until(/Propose/);
+  expect(terminal.screen().join('\n')).toMatch(/a1 +acceptor +up/);
+});
