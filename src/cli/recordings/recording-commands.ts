@@ -81,6 +81,10 @@ General options that also apply:
   --log-level debug  add acknowledgements, heartbeats and resent messages to a
                      text diagram (--as text)
 
+Choosing a period:
+--from and --to take real times, which "why" prints. In a run of real processes
+they include pauses, which the dashboard's clock leaves out.
+
 Exporting charts:
 With --as chart, you get an SVG file with a bar for each request. Above 40
 requests, it has the answers, waits and lost messages over time, and a table of
