@@ -67,6 +67,14 @@ test.each(['kill r2', 'kill clients', 'partition r1 | others'])(
   },
 );
 
+test('the repair also works behind a change that waits for the wiped replica', async () => {
+  const { store, header, type, pass } = await runWith('replicas', ['wipe r2', 'members remove r1']);
+  expect(header()).toContain('BLOCKED');
+  await type(...typedIn(header()), 'enter');
+  await pass(60_000);
+  expect([lostDiskAdvice(store.facts), store.facts.cluster.requests.waiting]).toEqual([null, 0]);
+});
+
 test('two wiped replicas of five are repaired one after the other', async () => {
   const { store, header, type, pass } = await runWith('replicas', ['wipe r1', 'wipe r2'], ['f=2']);
   for (const label of ['r1', 'r2']) {

@@ -25,7 +25,7 @@ export function lostDiskAdvice(facts: RunFacts): string | null {
 }
 
 /** The ever shorter forms of what the second row says while a replica needs a repair. Empty if none does. */
-export function repairTexts(facts: AdvisedFacts, isStuck: boolean): readonly string[] {
+export function repairTexts(facts: AdvisedFacts): readonly string[] {
   const loss = diskLossOf(facts.cluster);
   const wiped = loss === null ? undefined : unrepairedOf(loss, facts);
   if (loss === null || wiped === undefined) return [];
@@ -35,18 +35,14 @@ export function repairTexts(facts: AdvisedFacts, isStuck: boolean): readonly str
     return [`too few disks are left without ${labelsOf(loss)}, so ${advice}`, advice, none];
   }
   const fact = `${wiped.label} lost its disk`;
-  if (!mayAct(facts))
-    return [`${fact}, and needs "${repairCommand(wiped)}"`, `${wiped.label} needs "${repairCommand(wiped)}"`];
+  const needs = `needs "${repairCommand(wiped)}"`;
+  if (!mayAct(facts)) return [`${fact}, and ${needs}`, `${wiped.label} ${needs}`];
   // The repair needs a client and a quorum, and the leader must have heard from the new disk.
   const { faultSettings, nodes } = facts.cluster;
-  const isHindered = isStuck || hasFaults(faultSettings) || [...nodes.values()].some(isHalted);
+  const isHindered = hasFaults(faultSettings) || [...nodes.values()].some(isHalted);
   const advice = repairAdvice(wiped, facts, isHindered ? 'end the faults, then ' : '');
-  return [
-    `${fact}. To let it vote again, ${advice}`,
-    `${fact}: ${advice}`,
-    `to repair ${wiped.label}, ${advice}`,
-    advice,
-  ];
+  const starts = [`${fact}. To let it vote again, `, `${fact}: `, `to repair ${wiped.label}, `, ''];
+  return [...starts.map((start) => start + advice), `${wiped.label} ${needs}`];
 }
 
 /** What the cluster would be left with if this node were wiped. Null if there is nothing to do about it. */
@@ -85,7 +81,8 @@ function repairAdvice(wiped: NodeView, { cluster }: AdvisedFacts, first = ''): s
   const isSomeUnheard = [...cluster.nodes.values()].some(
     ({ roles, processState }) => roles.includes('replica') && processState === 'unheard',
   );
-  return `${isSomeUnheard ? 'with all replicas up, ' : first}type "${repairCommand({ label: String(wiped.node) })}" in a client`;
+  const command = repairCommand({ label: String(wiped.node) });
+  return `${isSomeUnheard ? 'with all replicas up, ' : first}type "${command}" in a client`;
 }
 
 const mayAct = ({ mayControl, viewedEvent }: AdvisedFacts): boolean =>

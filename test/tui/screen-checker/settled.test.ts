@@ -149,7 +149,7 @@ test.each([
     'kill r3; kill r2; 500; members add r3',
     'BLOCKED members add 3  r2 and r3 are silent: the new members lack a quorum',
   ],
-  ['wipe r2; 500; members remove r1', 'BLOCKED members remove 1  r2 is silent'],
+  ['wipe r2; 500; members remove r1', 'BLOCKED members remove 1  r2 lost its disk: type ":members remove r2 add r2"'],
   ['hold r2; 500; members remove r1', 'BLOCKED members remove 1  r2 is silent'],
   ['partition r0 r1 | r2; cut r0 -> r1; p', 'no quorum: because of the partition and cut links'],
   ['partition r0 | r1 | r2; cut r0 -> r1; p', 'no quorum: because of the partition,'],
