@@ -5,6 +5,8 @@ import { formatMove, type Move, withRoundOption } from './move.js';
 export function moveWarning(move: Move, hasRounds: boolean): string | null {
   const ignored = move.ignoredWords?.join(' ') ?? '';
   if (ignored !== '') return `"${ignored}" is ignored, so this command means "${formatMove(move)}"`;
+  if (move.type === 'partition' && move.savedWords !== undefined)
+    return `no "|" separates the groups, so this command means "${formatMove(move)}"`;
   if ((move.type === 'release' || move.type === 'discard' || move.type === 'copy') && move.messages.to.length > 1)
     return `"${move.type}" takes only the first message that matches; write one command for each receiver`;
   if (move.type !== 'propose' && move.type !== 'submit') return null;

@@ -10,7 +10,7 @@ export type Move = {
   readonly isQuiet?: boolean;
   /** Words without effect. They get a warning and no error, since saved scenarios may have them. */
   readonly ignoredWords?: readonly string[];
-  /** What a file has in place of `words`, if they are translated. The command's output repeats these. */
+  /** What a file has after the command's name, if that is translated. Output that quotes `words` repeats these. */
   readonly savedWords?: readonly string[];
 } & Readonly<
   | ({ type: 'cluster'; options: readonly string[] } & ParsedCluster)

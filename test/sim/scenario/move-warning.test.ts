@@ -29,12 +29,18 @@ test.each([
   ['plan-crash a1 never again', '"again" is ignored'],
   ['hold to=a1 to=a2', '"to=a2" is ignored'],
   ['release p0->a1,a2 prepare', '"release" takes only the first message'],
+  ['partition p0 a1 a2', 'no "|" separates the groups, so this command means "partition p0 | a1 | a2"'],
+  ['quietly partition p0,a1 a2', 'means "quietly partition p0 a1 | a2"'],
 ])('"%s" gets a warning', (command, warning) => expect(warningOf(command)).toContain(warning));
 
-test.each(['kill a1 a2', 'pause a1 a2', 'hold from=p0 to=a1', 'release p0->a1 prepare', 'deliver p0->a1,a2 prepare'])(
-  '"%s" gets no warning',
-  (command) => expect(warningOf(command)).toBeNull(),
-);
+test.each([
+  'kill a1 a2',
+  'partition p0 a1|a2',
+  'pause a1 a2',
+  'hold from=p0 to=a1',
+  'release p0->a1 prepare',
+  'deliver p0->a1,a2 prepare',
+])('"%s" gets no warning', (command) => expect(warningOf(command)).toBeNull());
 
 test('each command that opens a scenario shows the warning', { tags: 'slow' }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));

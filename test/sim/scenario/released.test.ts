@@ -177,5 +177,7 @@ test('a file with the old syntax of faults opens unchanged in each command', { t
     code: 0,
     stdout: expect.stringContaining('Cal will crash'),
   });
-  expect(await runHere('lecture', lecture, '--headless')).toMatchObject({ code: 0, stderr: '' });
+  // The only notice says what its partition means.
+  const stderr = expect.stringMatching(/^.* means "partition Amy Ben \| Cal"\n$/);
+  expect(await runHere('lecture', lecture, '--headless')).toMatchObject({ code: 0, stderr });
 });

@@ -19,7 +19,7 @@ export function withCurrentFaultSyntax(words: readonly string[]): Translation {
       // Without a point and a message, `crash` would kill the node at once.
       return { words: rest.length < 3 ? words : ['crash', ...rest] };
     case 'partition':
-      return { words: rest.join('').includes('|') ? words : [name, rest.join(' | ')] };
+      return rest.join('').includes('|') ? { words } : { words: [name, rest.join(' | ')], savedWords: rest };
     case 'cut':
     case 'mend':
     case 'delay':
