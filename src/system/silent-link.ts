@@ -12,6 +12,12 @@ const pingIntervalMs = 2_000;
  */
 const unansweredPingsMax = 5;
 
+/**
+ * Options for both ends of a WebSocket with these pings. The other end may leave our data unread for any time, and our
+ * pongs wait behind that data. By default, ws ends the link once 60 of them wait.
+ */
+export const pingedLinkOptions = { maxPendingAutoPongs: 0 } as const;
+
 export function closeWhenSilent(
   socket: Pick<Socket, 'bytesRead' | 'destroy' | 'once' | 'readableLength'>,
   ping: () => void,
