@@ -69,7 +69,7 @@ export class UniqueIdChecker extends AnswerChecker {
 /** The check for leftovers proposes these. All other clients count from 0, and stay below them. */
 export const leftoverTestValues = [1_000_001, 1_000_002] as const;
 
-/** Whether the clients of an earlier run may have proposed this value, so that its files can explain a decision. */
+/** Whether our own clients propose this value, so that paxos-tui itself may have left it in the program's files. */
 export const mayBeLeftOver = (value: unknown): boolean =>
   typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= leftoverTestValues[1];
 
@@ -94,7 +94,8 @@ export class ConsensusChecker extends AnswerChecker {
     const answered = evidence(completion.origin, `${this.label(node)} answered ${shown} to ${this.label(client)}`);
     if (!this.#proposed.see(decided, operation)) {
       const proposed = shortenedText(canonicalJson(request.value));
-      const hint = mayBeLeftOver(completion.answer.value) ? leftoverFilesHint : '';
+      // A user can propose any value by hand, but null is what a program answers if it has none.
+      const hint = completion.answer.value === null ? '' : leftoverFilesHint;
       this.violations.addNeverReportedEvent(
         'validity',
         `${this.label(node)} decided ${shown}, which nobody had proposed in this run${hint}`,

@@ -195,6 +195,11 @@ describe('wrong answers', () => {
       [[{ type: 'propose', value: 1 }, ok('propose', { value: null })]],
       'validity: n1 decided null, which nobody had proposed in this run',
     ],
+    [
+      'consensus',
+      [[{ type: 'propose', value: 1 }, ok('propose', { value: 'tea' })]],
+      `validity: n1 decided "tea", which nobody had proposed in this run${leftoverFilesHint}`,
+    ],
   ])('%s', (workload, exchanges, sentence) => {
     const { state, said } = verdictOf(workload, exchanges);
     expect(state).toBe('violated');
