@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { createTemporaryFolder, run } from '../cli/program.js';
+import { createTemporaryFolder, run, start } from '../cli/program.js';
+import { until } from '../waiting.js';
 
 const loud = new URL('fixtures/loud.mjs', import.meta.url);
 const bin = fileURLToPath(loud);
@@ -66,4 +67,22 @@ test.each([
   const options = ['-w', 'consensus', '--headless', '--node-count', '1', '--latency', '1', '--time-limit', '1'];
   const { code, stdout } = await run('host', '--bin', bin, ...options, '--', way);
   expect([code, stdout]).toEqual([exitCode, expect.stringMatching(cause)]);
+});
+
+test('the closing reason of host, and of its replay, repeats the warning about a long line', async () => {
+  const file = path.join(createTemporaryFolder(), 'run.ndjson');
+  const options = ['-w', 'consensus', '--headless', '--node-count', '1', '--time-limit', '1', '--record', file];
+  const reason = /^why: the run warned that .*n0 printed a line of more than 8 MiB/m;
+  const hosted = await run('host', '--bin', bin, ...options, '--', 'long-answer', '9000000');
+  expect([hosted.code, hosted.stdout]).toEqual([3, expect.stringMatching(reason)]);
+  expect((await run('replay', file, '--headless')).stdout).toMatch(reason);
+});
+
+test('host warns of a full service', async () => {
+  const options = ['-w', 'consensus', '--headless', '--node-count', '1', '--time-limit', '600'];
+  const program = start(['host', '--bin', bin, ...options, '--', 'fills-store', '8000000']);
+  const wanted = "lin-kv has reached paxos-tui's limit of 256 MiB";
+  await until(() => program.stdout().includes(wanted), { wanted, seen: program.stdout });
+  program.kill('SIGINT');
+  await program.exit;
 });

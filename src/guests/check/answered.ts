@@ -20,8 +20,11 @@ import { percentOf } from '../../views/words/percent.js';
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
 type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';
 
-/** We count this many different errors, since a program may put a counter in the text of each. */
+/** We keep this many different errors, and as many warnings, since a program may put a counter in the text of each. */
 const countedErrorsMax = 100;
+
+/** Warnings are of one kind if they differ only in a node's name, a number or punctuation. */
+export const warningKindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|[\d(),:]+/g, '');
 
 export class HostedAnswerTracker {
   readonly #outages = new OutageWatch();
@@ -34,6 +37,8 @@ export class HostedAnswerTracker {
   readonly #errorCounts = new Map<string, number>();
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
+  /** The first warning of each kind. Null until a process starts, since earlier ones are about the program's file. */
+  #warnings: Map<string, string> | null = null;
 
   fold(record: TraceRecord): void {
     this.#outages.fold(record);
@@ -41,6 +46,12 @@ export class HostedAnswerTracker {
       this.#crash ??= { node: record.subject, exitText: formatExit(record.event) };
     }
     if (record.kind === 'step') this.#step(record);
+    if (record.kind === 'process') this.#warnings ??= new Map();
+    if (record.kind === 'note' && record.level === 'warning' && this.#warnings !== null) {
+      // A program chooses what is quoted, and so could make any number of kinds.
+      const kind = warningKindOf(record.text.replaceAll(/"[^"]*"/g, ''));
+      if (!this.#warnings.has(kind) && this.#warnings.size < countedErrorsMax) this.#warnings.set(kind, record.text);
+    }
   }
 
   #step({ node, input, effects }: StepRecord): void {
@@ -80,7 +91,13 @@ export class HostedAnswerTracker {
     return error === undefined ? '' : ` (${count} x ${error})`;
   }
 
-  state(_view: ClusterView, { configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
+  state(_view: ClusterView, preset: Preset, elapsedMs: number, withinMs: number): ExpectationState {
+    const result = this.#judge(preset, elapsedMs, withinMs);
+    if (result.state !== 'failed' || result.cause === 'crash' || !this.#warnings?.size) return result;
+    return { ...result, why: `the run warned that ${[...this.#warnings.values()].join('. Also, ')}` };
+  }
+
+  #judge({ configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
     const { fulfilled, refused, silent, absent } = this.#outcomeCounts;
     const textWith = (quote: string): string =>
       [

@@ -14,14 +14,17 @@ export type ServiceName = (typeof serviceNames)[number];
  */
 export type Service = (request: MessageBody, from: string) => MessageBody;
 
-export function createService(name: ServiceName, random: Random): Service {
+/** `warn` is called when a store refuses a write for the first time, because it is full. */
+export function createService(name: ServiceName, random: Random, warn: (text: string) => void = () => {}): Service {
   if (name === 'lin-tso') return createTimestampService();
   const store = {
     'lin-kv': createLinearizableStore,
     'seq-kv': createSequentialStore,
     'lww-kv': createLastWriteWinsStore,
   }[name](random);
-  const takeRoom = createRoomCheck({ 'lin-kv': 1, 'seq-kv': oldValuesPerKeyMax, 'lww-kv': storeCopyCount }[name]);
+  const takeRoom = createRoomCheck({ 'lin-kv': 1, 'seq-kv': oldValuesPerKeyMax, 'lww-kv': storeCopyCount }[name], () =>
+    warn(`${name} has reached paxos-tui's limit of ${storeMebibytesMax} MiB, so writes get error 11: store less in it`),
+  );
   return (request, from) => handleStoreRequest({ store, takeRoom }, request, from);
 }
 
@@ -32,14 +35,18 @@ const entryBytes = 200;
 /** Takes the room for a write, or returns false if the store is full. */
 type RoomCheck = (key: string, value: unknown) => boolean;
 
-function createRoomCheck(valuesPerKey: number): RoomCheck {
+function createRoomCheck(valuesPerKey: number, onFirstRefusal: () => void): RoomCheck {
   const sizes = new Map<string, readonly number[]>();
   let usedBytes = 0;
+  let refusalCount = 0;
   return (key, value) => {
     const all = [...(sizes.get(key) ?? []), entryBytes + key.length + jsonText(value).length];
     const freed = all.length > valuesPerKey ? (all.shift() ?? 0) : 0;
     const bytes = usedBytes + (all.at(-1) ?? 0) - freed;
-    if (bytes > storeMebibytesMax * 2 ** 20) return false;
+    if (bytes > storeMebibytesMax * 2 ** 20) {
+      if (refusalCount++ === 0) onFirstRefusal();
+      return false;
+    }
     usedBytes = bytes;
     sizes.set(key, all);
     return true;

@@ -143,6 +143,7 @@ class HostedSession {
       .filter((node) => nodes.every((each) => each.node !== node))
       .map((node): NetworkParticipant => ({ node, name: labelOf(configuration, node), incarnation: 1, sequence: 0 }));
     this.#participants = new Map([...nodes, ...others].map((participant) => [participant.name, participant]));
+    const warn = (text: string): void => this.#run.note('warning', text);
     this.#network = new HostedNetwork(
       { seed, rules, groups },
       {
@@ -152,7 +153,7 @@ class HostedSession {
         // `String` throws for an object that has a field "toString".
         messageTypeOf: ({ body: { type } }) => (typeof type === 'object' ? JSON.stringify(type) : String(type)),
         byteCountOf: ({ text }) => Buffer.byteLength(text),
-        warn: (text) => this.#run.note('warning', text),
+        warn,
       },
     );
     this.#programs = new HostedPrograms({
@@ -166,7 +167,7 @@ class HostedSession {
     this.#services = new Map(
       serviceNames.flatMap((name, index) => {
         const service = this.#participants.get(name);
-        return service === undefined ? [] : [[service.node, createService(name, randomFor(10 + index))]];
+        return service === undefined ? [] : [[service.node, createService(name, randomFor(10 + index), warn)]];
       }),
     );
     this.#clients = new Map(

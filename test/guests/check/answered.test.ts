@@ -1,6 +1,6 @@
 /** The check that hosted programs answer at all. It is separate, since a silent program violates no property. */
 import { expect, test } from 'vitest';
-import { createExpectation, undecidedReason } from '../../../src/checker/expectation.js';
+import { createExpectation, noReasonFoundText, undecidedReason } from '../../../src/checker/expectation.js';
 import { type Exchange, traceOf } from './exchanges.js';
 
 const echo = { type: 'echo', echo: 1 };
@@ -117,6 +117,36 @@ test.each<[string, readonly Exchange[], Events, string | undefined]>([
   const outcome = expectationOf(exchanges, events);
   expect(outcome.cause).toBe(cause);
   expect(undecidedReason(null, outcome, null) === null).toBe(cause !== undefined);
+});
+
+/** Returns the closing reason of a run with a warning about the program's file, and then these. */
+function reasonAfter(warnings: readonly string[], exchanges: readonly Exchange[], isCrash = false): string | null {
+  const expectation = createExpectation();
+  const note = (text: string, level = 'warning') =>
+    expectation.fold({ kind: 'note', node: null, level, text } as never);
+  for (const record of traceOf('echo', exchanges, [[0, { ...exit, expected: !isCrash }]])) {
+    if (record.kind === 'end') for (const text of warnings) note(text);
+    expectation.fold(record);
+    if (record.kind === 'run') note('the file is not executable');
+    if (record.kind === 'process') note('the time limit is reached', 'info');
+  }
+  return undecidedReason(null, expectation.state(0), null);
+}
+
+test.each<[string, readonly string[], Exchange, string | null]>([
+  ['silence', [], [echo, silence, 'byHost'], noReasonFoundText],
+  ['silence', ['n0 is loud'], [echo, silence, 'byHost'], 'the run warned that n0 is loud'],
+  ['refusals', ['lin-kv is full'], [echo, refusal], 'the run warned that lin-kv is full'],
+  [
+    'silence',
+    ['n0 left 9 kB for "a"', 'n12 left 1,200 kB for "b"', 'the machine is busy'],
+    [echo, silence, 'byHost'],
+    'the run warned that n0 left 9 kB for "a". Also, the machine is busy',
+  ],
+  ['a success', ['n0 is loud'], [echo, answer], null],
+])('the closing reason after %s and the warnings %j', (_name, warnings, exchange, reason) => {
+  expect(reasonAfter(warnings, [exchange])).toBe(reason);
+  expect(reasonAfter(warnings, [exchange], true)).toBeNull();
 });
 
 test('a failed run quotes the most frequent error', () => {

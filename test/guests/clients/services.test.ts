@@ -53,10 +53,12 @@ test('lin-tso never gives a number twice', () => {
   expect([0, 1, 2].map(() => ask({ type: 'ts' }, 'n0').ts)).toEqual([0, 1, 2]);
 });
 
-test('a store refuses writes beyond 256 MiB, and a replaced value frees its room', { tags: 'slow' }, () => {
-  const ask = createService('lin-kv', seededRandom(1));
+test('a store refuses writes beyond 256 MiB, warns once, and a replaced value frees its room', { tags: 'slow' }, () => {
+  const warnings: string[] = [];
+  const ask = createService('lin-kv', seededRandom(1), (text) => warnings.push(text));
   const value = 'x'.repeat(8e6);
   const write = (key: number) => ask({ type: 'write', key, value }, 'n0').type;
   expect(Array.from({ length: 35 }, (_, key) => write(key)).indexOf('error')).toBe(33);
   expect([write(0), ask({ type: 'read', key: 33 }, 'n0').code]).toEqual(['write_ok', 20]);
+  expect(warnings).toEqual([expect.stringMatching(/^lin-kv .* limit of 256 MiB/)]);
 });

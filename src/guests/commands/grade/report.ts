@@ -4,6 +4,7 @@ import { escapeXml } from '../../../recording/diagram/svg-element.js';
 import { csvOf } from '../../../views/words/csv.js';
 import { printable } from '../../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../../views/words/words.js';
+import { warningKindOf } from '../../check/answered.js';
 import type { Attempt, GradeTest } from './attempt.js';
 import { ownCommand } from '../../../system/own-command.js';
 
@@ -83,17 +84,13 @@ const replayCommands = ({ recording, schedule }: TestResult): readonly string[] 
   ...(schedule === undefined ? [] : [schedule.command]),
 ];
 
-/**
- * Returns the remarks without duplicates. Remarks that differ only in a node name, a number or punctuation count as
- * duplicates. A remark that is already part of a test's failure reason is left out too.
- */
+/** Returns one remark of each kind, unless it is already part of a test's failure reason. */
 function distinctRemarks(results: Grade['results']): readonly string[] {
-  const kindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|[\d():]+/g, '');
-  const reasons = [...results.values()].map(({ reason }) => kindOf(reason));
+  const reasons = [...results.values()].map(({ reason }) => warningKindOf(reason));
   const told = new Map<string, string>();
   for (const { remarks } of results.values()) {
     for (const remark of remarks) {
-      const kind = kindOf(remark);
+      const kind = warningKindOf(remark);
       if (!told.has(kind) && !reasons.some((reason) => reason.includes(kind))) told.set(kind, remark);
     }
   }
