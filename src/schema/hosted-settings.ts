@@ -62,6 +62,8 @@ export const outageLimitMs = 30_000;
 
 /** After its minute, the search of `grade` goes on to this many schedules, as far as the time limit allows. */
 export const schedulesWanted = 400;
+/** The default time limit of `grade` for a workload with that search, in seconds. Only slow programs use it up. */
+export const searchLimitS = 3_600;
 
 /** Limits for the `kafka` workload and for the workloads that run transactions. */
 export type WorkloadSizes = {

@@ -50,15 +50,19 @@ test('a Paxos that never adopts a vote is wrong, and the commands of the report 
 
 test('a schedule that needs a kill says so, and is kept without --recordings too', async () => {
   const words = ['-w', 'consensus', '--only', 'hunt', '--node-count', '1'];
-  const program = start(['grade', submit('memory.cjs', forgetful), ...words]);
-  const { code } = await program.exit;
-  const stdout = program.stdout();
-  const [, schedule = ''] = /--replay (\S+memory\.cjs-hunt\.txt)$/m.exec(stdout) ?? [];
-  const saved = readFileSync(schedule, 'utf8');
-  expect([code, saved]).toEqual([1, expect.stringContaining('cluster nodes=1 ')]);
-  // On a busy machine, the shrinking may run out of time.
-  expect(stdout.includes('; the schedule needs a kill; ')).toBe(saved.includes('the shortest failing schedule'));
-  expect(existsSync(schedule.replace(/txt$/, 'ndjson'))).toBe(true);
+  // On a busy machine, the shrinking may run out of time. The next seed then replaces that search.
+  for (const seed of ['1', '2', '3', '4']) {
+    const program = start(['grade', submit('memory.cjs', forgetful), ...words, '--seed', seed]);
+    const { code } = await program.exit;
+    const stdout = program.stdout();
+    const [, schedule = ''] = /--replay (\S+memory\.cjs-hunt\.txt)$/m.exec(stdout) ?? [];
+    const saved = readFileSync(schedule, 'utf8');
+    expect([code, saved]).toEqual([1, expect.stringContaining('cluster nodes=1 ')]);
+    expect(existsSync(schedule.replace(/txt$/, 'ndjson'))).toBe(true);
+    if (saved.includes('the shortest failing schedule'))
+      return expect(stdout).toContain('; the schedule needs a kill; ');
+  }
+  expect.fail('the shrinking did not finish with any of the seeds');
 });
 
 test.concurrent('the search runs last, kills no node if --only leaves out kill, and may run out of time', async () => {
@@ -70,7 +74,7 @@ test.concurrent('the search runs last, kills no node if --only leaves out kill, 
   expect(stdout).toMatch(/^submission +calm +hunt /);
   expect(stdout).toMatch(/test "hunt": no property was violated: tried \d+ schedules?/);
   expect(stdout).toContain('the test "hunt" runs 1 node and kills none. A search that finds nothing is no proof');
-  expect(stdout).toContain('hunt --bin PROGRAM --node-count 1 --faults loss --time-limit 600');
+  expect(stdout).toContain('hunt --bin PROGRAM --node-count 1 --faults loss --time-limit 3600');
   expect(code).toBe(0);
 });
 
@@ -113,6 +117,13 @@ test.concurrent('a program that keeps its decision beside its script gets no mar
   const { code, stdout } = await grade(file, '--node-count', '1');
   expect([code, stdout]).toEqual([4, expect.stringMatching(/^ann\.cjs +unknown +- .*both answered 1000001: /ms)]);
   expect(await run('hunt', '--bin', file)).toMatchObject({ code: 3, stderr: expect.stringContaining('relative path') });
+});
+
+test.concurrent('a string in a file beside the script is wrong, with the hint about files', async () => {
+  const file = submit('ann.cjs', nodeWith("decide(require('./decided.json'))"));
+  writeFileSync(path.join(path.dirname(file), 'decided.json'), '"tea"');
+  const { code, stdout } = await grade(file, '--only', 'hunt', '--node-count', '1');
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/^ann\.cjs +WRONG .*decided "tea".*Files left by/ms)]);
 });
 
 test('a flood is refused, in a search and in a replay', async () => {

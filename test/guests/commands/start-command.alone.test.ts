@@ -30,7 +30,7 @@ const options = {
   consistencyModel: 'serializable',
   seed: 1,
   nodesNeeded: null,
-  search: { nodeCount: 3, faults: [] },
+  search: { nodeCount: 3, faults: [], schedulesMin: 400 },
 } as const;
 
 test('a file with the name of the interpreter is not taken for it, in a search or in its replay', () => {

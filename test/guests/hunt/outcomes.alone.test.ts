@@ -4,7 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Command } from 'commander';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { addGradeCommand } from '../../../src/guests/commands/grade/grade-command.js';
 import { gradeSubmissions } from '../../../src/guests/commands/grade/grade.js';
 import { createNodeSubmissionKind } from '../../../src/guests/commands/grade/node-kind.js';
 import { runHuntCommand } from '../../../src/guests/commands/hunt.js';
@@ -33,6 +35,8 @@ const world = vi.hoisted(() => ({
   onClose: async () => {},
   runCount: 0,
   runMs: 0,
+  /** If the first start takes more than 2.5 s, only one cluster runs at a time. */
+  firstStartMs: 0,
   nowMs: 0,
   busyMs: 0,
   signal: null as string | null,
@@ -78,8 +82,7 @@ vi.mock('../../../src/guests/hunt/random-schedule.js', () => ({
 }));
 vi.mock('../../../src/guests/hunt/hunted-cluster.js', () => ({
   HuntedCluster: class {
-    // So only one cluster runs at a time.
-    firstStartMs = 9_000;
+    firstStartMs = world.firstStartMs;
     inFlight = [];
     end: End | null = null;
     async start() {
@@ -128,6 +131,7 @@ beforeEach(async () => {
     onClose: async () => {},
     runCount: 0,
     runMs: 500,
+    firstStartMs: 9_000,
     nowMs: 0,
     busyMs: 0,
     signal: null,
@@ -145,6 +149,7 @@ beforeEach(async () => {
 afterEach(async () => {
   vi.useRealTimers();
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
   await rm(world.folder, { recursive: true });
 });
 
@@ -156,7 +161,7 @@ function hunt(timeLimit = 60): Promise<number> {
 
 /** If `state` is given, each test ends with it at once. */
 function grade(only = ['hunt'], state?: string): Promise<number> {
-  const search = { nodeCount: 1, faults: [] };
+  const search = { nodeCount: 1, faults: [], schedulesMin: 30 };
   const options = { binInFolder: null, workload: 'consensus', nodes: 1, seed: 1, nodesNeeded: null, search };
   const kind = createNodeSubmissionKind(options as never, {} as never);
   if (state !== undefined) {
@@ -171,6 +176,23 @@ function grade(only = ['hunt'], state?: string): Promise<number> {
   // Before any test, `grade` has two runs of its own for the leftovers.
   world.runCount = -2;
   return gradeSubmissions([bin], kind, { only, timeLimit: 600, csv, junit: path.join(world.folder, 'grades.xml') });
+}
+
+/** Runs the command, so that its defaults apply. */
+async function gradeWith(...words: readonly string[]): Promise<number | null> {
+  const bin = path.join(world.folder, 'ann');
+  writeFileSync(bin, '', { mode: 0o755 });
+  world.runCount = -2;
+  const program = new Command();
+  let exitCode: number | null = null;
+  addGradeCommand(program, {} as never, (code) => {
+    exitCode = code;
+  });
+  const csv = path.join(world.folder, 'grades.csv');
+  await program.parseAsync(['grade', bin, '-w', 'consensus', '--only', 'hunt', '--csv', csv, ...words], {
+    from: 'user',
+  });
+  return exitCode;
 }
 
 const mark = (): string | undefined => /^ann {2,}(.+?) {2,}/m.exec(output)?.[1];
@@ -228,11 +250,11 @@ test('two clusters that answer the same value are not tested further', async () 
 });
 
 test.each([[null], [-1], [0.5], ['0'], [[0]], [true], [2 ** 31 - 1]])(
-  'the answer %j cannot be left over',
+  'the answer %j, which our clients never propose, is wrong',
   async (value) => {
     Object.assign(world, { endOf: () => 'invents', answerTo: () => value });
     expect([await hunt(), await grade(), mark()]).toEqual([1, 1, 'WRONG']);
-    expect(output).not.toContain('left over');
+    expect(output).not.toContain('both answered');
   },
 );
 
@@ -289,19 +311,72 @@ test.each<[End, string, string, RegExp]>([
 });
 
 test.each([
-  [100, 'ok', 600],
-  [1_000, 'ok', 400],
-  [2_000, 'ok', 293],
-  [15_000, 'ok', 33],
-  [25_000, 'unknown', 17],
-])('if a schedule takes %i ms, grade says %s after about %i', async (runMs, label, count) => {
-  Object.assign(world, { endOf: from(1), runMs });
-  await grade();
-  expect(mark()).toBe(label);
-  expect(Math.abs(Number(/tried (\d+) /.exec(output)?.[1]) - count)).toBeLessThanOrEqual(1);
-  const [line] = /^ {2}test "hunt": .*/m.exec(output) ?? [''];
-  expect(line.includes('raise --time-limit')).toBe(count < 400);
-  expect(line.includes('docs/grade.md#')).toBe(label === 'ok');
+  [100, 'its default', 'ok', 600],
+  [1_000, 'its default', 'ok', 400],
+  [8_000, 'its default', 'ok', 400],
+  [9_000, 'its default', 'unknown', 393],
+  [9_000, '3600', 'unknown', 393],
+  [20_000, '7200', 'unknown', 353],
+  [9_000, '7200', 'ok', 400],
+  [9_000, '3599', 'ok', 393],
+  [2_000, '600', 'ok', 293],
+  [15_000, '600', 'ok', 33],
+  [25_000, '600', 'unknown', 17],
+])(
+  'if a schedule takes %i ms, grade with the time limit %s says %s after about %i',
+  async (runMs, limit, label, count) => {
+    Object.assign(world, { endOf: from(1), runMs });
+    const code = await gradeWith(...(limit === 'its default' ? [] : ['--time-limit', limit]));
+    expect([mark(), code]).toEqual([label, label === 'ok' ? 0 : 4]);
+    const csv = readFileSync(path.join(world.folder, 'grades.csv'), 'utf8');
+    expect(csv).toContain(label === 'ok' ? 'ann,1,1,passed,' : 'ann,0,1,unknown,');
+    expect(Math.abs(Number(/tried (\d+) /.exec(output)?.[1]) - count)).toBeLessThanOrEqual(1);
+    const [line] = /^ {2}test "hunt": .*/m.exec(output) ?? [''];
+    expect(line.includes('raise --time-limit')).toBe(count < 400);
+    expect(line.includes('docs/grade.md#')).toBe(label === 'ok');
+  },
+);
+
+test('on a busy machine too, an unfinished search is unknown, and names its count and the option', async () => {
+  Object.assign(world, { endOf: from(1), runMs: 30_000, busyMs: 9_000 });
+  expect([await gradeWith(), mark()]).toEqual([4, 'unknown']);
+  expect(output).toMatch(
+    /test "hunt": a pass needs at least 400 schedules; tried 11\d schedules; .*raise --time-limit/,
+  );
+});
+
+test.each([20, 21])('late nodes from run %i on, whose retries pass, do not cut the search short', async (first) => {
+  for (const ends of [
+    ['is late', 'is late', 'is late'],
+    ['is late', 'passes', 'is late'],
+    ['is late', 'passes', 'passes', 'is late'],
+  ] as const) {
+    Object.assign(world, { endOf: from(first, ...ends), runMs: 1_000, firstStartMs: 2_000 });
+    output = '';
+    await gradeWith();
+    expect([ends, mark(), output]).toEqual([ends, 'ok', expect.stringMatching(/tried 40\d schedules/)]);
+  }
+});
+
+test('a terminal shows the progress of the search, and a pipe does not', async () => {
+  const { isTTY } = process.stderr;
+  onTestFinished(() => void Object.assign(process.stderr, { isTTY }));
+  vi.stubEnv('TERM', 'xterm');
+  const progressOf = async (isTTY: boolean, endOf: (run: number) => End): Promise<readonly string[]> => {
+    Object.assign(process.stderr, { isTTY });
+    Object.assign(world, { endOf, runMs: 125 });
+    output = '';
+    await gradeWith();
+    return output.replaceAll('\u001B[K', '').split('\r');
+  };
+  const lines = await progressOf(true, from(1));
+  expect(lines.slice(1, 402)).toEqual(Array.from({ length: 401 }, (_, count) => `  hunt: ${count} of 400 schedules`));
+  expect(lines[402]).toMatch(/^ {2}hunt: 401 schedules; /);
+  // The line is erased before the result.
+  expect(lines.at(-1)).toMatch(/^paxos-tui: {3}hunt: passed/);
+  const failing = await progressOf(true, (run) => (run >= 20 ? 'violates' : 'passes'));
+  expect(failing.at(-2)).toBe('  hunt: shortening a failing schedule');
+  expect(await progressOf(false, from(1))).toEqual([expect.not.stringContaining('of 400')]);
 });
 
 test.each<[string, End[], string, RegExp]>([

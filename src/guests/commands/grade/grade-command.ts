@@ -7,6 +7,7 @@ import {
   huntFaults,
   outageLimitMs,
   schedulesWanted,
+  searchLimitS,
 } from '../../../schema/hosted-settings.js';
 import { createConsistencyOption, parseNodeCount, workloadsHelpText } from '../host-command.js';
 import { reportIgnoredOptions, unlessWorkload } from '../../../cli/basics/ignored-options.js';
@@ -19,6 +20,10 @@ import { drawSeed } from '../../../system/seed.js';
 import { huntNodeCount } from '../hunt-command.js';
 import type { GradeOptions } from './grade.js';
 import type { NodeGradingOptions } from './node-kind.js';
+
+const defaultLimitS = 600;
+/** A pass needs only this many schedules if the teacher has chosen a time limit below the default. */
+const hurriedSchedulesMin = 30;
 
 const helpText = `
 How to grade an atomic broadcast (the default):
@@ -50,7 +55,8 @@ The test "calm" injects no faults. The tests "delay", "loss", "partition",
 With -w consensus, the last test is "hunt". It searches as "paxos-tui hunt"
 does, for a minute and until it has tried ${schedulesWanted} schedules, on three nodes unless
 you give --node-count. If --only names other tests but not "kill", the search
-kills no node.
+kills no node. If the time limit ends the search sooner, the result is
+"unknown". With a --time-limit below ${searchLimitS}, ${hurriedSchedulesMin} schedules are enough for "ok".
 
 --nodes-needed N adds the test "survive". It kills all but N nodes, which then
 have ${outageLimitMs / 1_000} s to answer requests again. The dead restart with their files intact,
@@ -92,7 +98,8 @@ General options that also apply:
   --seed <number>  seed for the faults and requests, which are the same for all
                    submissions (default: a new one)`;
 
-type GradeCommandOptions = GradeOptions & {
+type GradeCommandOptions = Omit<GradeOptions, 'timeLimit'> & {
+  readonly timeLimit?: number;
   readonly config?: string;
   readonly mayLeave?: true;
   readonly workload?: HostedWorkloadName;
@@ -124,7 +131,11 @@ export function addGradeCommand(
     .option('--csv <file>', 'write the results as CSV to this file')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--recordings <folder>', 'keep the recordings of failed tests in this folder')
-    .option('--time-limit <seconds>', 'time limit for all tests of one submission', parseSeconds, 600)
+    .option(
+      '--time-limit <seconds>',
+      `time limit for all tests of one submission (default: ${defaultLimitS}, or ${searchLimitS} with -w consensus)`,
+      parseSeconds,
+    )
     .option(
       '--config <file>',
       "config file with the multicast addresses (default: paxos.conf in the submission's folder, or in its parent)",
@@ -133,7 +144,8 @@ export function addGradeCommand(
     .addHelpText('after', generalOptionsText)
     .addHelpText('after', helpText)
     .action(async (submissions: readonly string[], own: GradeCommandOptions, command: Command) => {
-      const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...words } = own;
+      const { config, mayLeave, workload, bin, nodeCount: nodes, consistencyModels: consistencyModel, ...rest } = own;
+      const words = { ...rest, timeLimit: own.timeLimit ?? (workload === 'consensus' ? searchLimitS : defaultLimitS) };
       const { gradeSubmissions } = await import('./grade.js');
       const { seed: seedText } = program.opts<RunOptions>();
       const seed = seedText === undefined ? drawSeed() : Number(seedText);
@@ -169,11 +181,16 @@ export function addGradeCommand(
 }
 
 /** Returns the settings of the test `hunt`, or null if --only leaves it out. */
-function searchOf({ only, nodeCount }: GradeCommandOptions, hasNodeCount: boolean): NodeGradingOptions['search'] {
+function searchOf(own: GradeCommandOptions, hasNodeCount: boolean): NodeGradingOptions['search'] {
+  const { only, nodeCount, timeLimit = searchLimitS } = own;
   if (only?.includes('hunt') === false) return null;
   // A teacher who picks tests and leaves out "kill" does not expect the programs to keep their state on disk.
   const mayKill = only === undefined || only.includes('kill') || only.every((name) => name === 'hunt');
-  return { nodeCount: hasNodeCount ? nodeCount : huntNodeCount, faults: mayKill ? huntFaults : ['loss'] };
+  return {
+    nodeCount: hasNodeCount ? nodeCount : huntNodeCount,
+    faults: mayKill ? huntFaults : ['loss'],
+    schedulesMin: timeLimit < searchLimitS ? hurriedSchedulesMin : schedulesWanted,
+  };
 }
 
 /** Reports the first path that the system cannot look at, and returns the exit code. Returns null if there is none. */

@@ -1,8 +1,9 @@
-/** The test `hunt` of `grade`: the search of the command `hunt`, which prints nothing and returns its result. */
+/** The test `hunt` of `grade`: the search of the command `hunt`, which shows its progress and returns its result. */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { PropertyName } from '../../../checker/verdict/verdict.js';
 import type { Installation } from '../../../cli/basics/installation.js';
+import { createProgressLine } from '../../../cli/output/progress-line.js';
 import { writeRecording } from '../../../cli/output/record-file.js';
 import { inTemporaryFolder, runtimeFolderPath } from '../../../cluster/run/run-folder.js';
 import { writeErrorReason } from '../../../system/line-file.js';
@@ -26,6 +27,8 @@ export type HuntTest = {
   /** The program, as the command `hunt` would get it. */
   readonly program: HuntedCommand;
   readonly faults: readonly HuntFault[];
+  /** With fewer schedules, a search that finds nothing is `unknown`. */
+  readonly schedulesMin: number;
   readonly seed: number;
   readonly remarks: readonly string[];
   /** A violation or an exit that the check for leftovers has seen, until a search takes it over. */
@@ -33,7 +36,6 @@ export type HuntTest = {
 };
 
 const searchMs = 60_000;
-const schedulesMin = 30;
 const shrinkMsMax = 15_000;
 /** The shrinking ends this much sooner, to leave time for the replays that confirm its result. */
 const lastReplaysMs = 4_000;
@@ -46,9 +48,16 @@ export async function runHuntTest(
 ): Promise<MeasuredAttempt> {
   const load = new MachineLoad(createProcessorReader(), () => performance.now());
   const sampling = setInterval(() => load.update(), loadIntervalMs);
-  const outcome = await outcomeAfter((hunt) => search(hunt, limits), { test, limits, installation }).finally(() =>
-    clearInterval(sampling),
-  );
+  // A file or a pipe gets no progress.
+  const progress = createProgressLine(process.stderr, () => performance.now(), Number.POSITIVE_INFINITY);
+  const show = (text: string): void => {
+    if (!limits.shouldStop()) progress.show(() => `  hunt: ${text}`);
+  };
+  const searching = outcomeAfter((hunt) => search(hunt, limits, show), { test, limits, installation });
+  const outcome = await searching.finally(() => {
+    clearInterval(sampling);
+    progress.clear();
+  });
   const attempt = attemptFor(outcome, test, limits);
   return {
     attempt: { ...attempt, remarks: [...test.remarks, ...attempt.remarks] },
@@ -101,10 +110,10 @@ async function outcomeAfter(
   test.knownFailure = undefined;
   try {
     await Promise.race([use(hunt), limits.whenInterrupted]);
-    return hunt.outcome(schedulesMin);
+    return hunt.outcome(test.schedulesMin);
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
-    const outcome = hunt.outcome(schedulesMin);
+    const outcome = hunt.outcome();
     if (outcome.kind === 'failed') return outcome;
     return { kind: 'not started', reason: await awaitErrorReason(error), isLate: false };
   } finally {
@@ -112,7 +121,8 @@ async function outcomeAfter(
   }
 }
 
-async function search(hunt: Hunt, { shouldStop }: TestLimits): Promise<void> {
+async function search(hunt: Hunt, { shouldStop }: TestLimits, show: (progress: string) => void): Promise<void> {
+  show(progressText(0));
   // The first check may have got no answer, or a late one.
   await hunt.checkForLeftovers(shouldStop);
   if ((await hunt.watchHabits(shouldStop)) === null) return;
@@ -121,13 +131,20 @@ async function search(hunt: Hunt, { shouldStop }: TestLimits): Promise<void> {
   await hunt.search(
     () => shouldStop() || (hasEnough && performance.now() > untilMs),
     (count) => {
-      hasEnough ||= count >= schedulesWanted || hunt.outcome().kind === 'failed';
+      hasEnough ||= count >= schedulesWanted || hunt.hasFailure;
+      show(progressText(count));
     },
   );
   const shrinkUntilMs = performance.now() + shrinkMsMax - lastReplaysMs;
   const late = new Promise((resolve) => setTimeout(resolve, shrinkMsMax).unref());
-  await Promise.race([hunt.shrink({ isOver: () => performance.now() > shrinkUntilMs, onReplay: () => {} }), late]);
+  const onReplay = (): void => show('shortening a failing schedule');
+  await Promise.race([hunt.shrink({ isOver: () => performance.now() > shrinkUntilMs, onReplay }), late]);
 }
+
+const progressText = (count: number): string =>
+  count <= schedulesWanted
+    ? `${count} of ${schedulesWanted} schedules`
+    : `${count} schedules; the search goes on until its minute is over`;
 
 function attemptFor(outcome: HuntOutcome, test: HuntTest, limits: TestLimits): Attempt {
   switch (outcome.kind) {

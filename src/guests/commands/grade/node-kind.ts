@@ -7,6 +7,7 @@ import {
   type HostedWorkloadName,
   type HuntFault,
   outageLimitMs,
+  searchLimitS,
 } from '../../../schema/hosted-settings.js';
 import type { Installation } from '../../../cli/basics/installation.js';
 import { isFile, lookAt } from '../../../system/look-at.js';
@@ -52,7 +53,7 @@ export type NodeGradingOptions = {
   readonly search: Search | null;
 };
 
-type Search = { readonly nodeCount: number; readonly faults: readonly HuntFault[] };
+type Search = { readonly nodeCount: number; readonly faults: readonly HuntFault[]; readonly schedulesMin: number };
 
 const huntTest: GradeTest = {
   name: 'hunt',
@@ -89,7 +90,7 @@ export function createNodeSubmissionKind(
         nodeCount: search?.nodeCount ?? nodes,
         consistencyModels: consistencyModel,
       };
-      const hunted = { program, faults: search?.faults ?? [], seed, remarks: start.remarks };
+      const hunted = { program, faults: [], schedulesMin: 0, ...search, seed, remarks: start.remarks };
       return {
         ok: true,
         ...(isConsensus && { whyUntestable: (limits: TestLimits) => leftoversReason(hunted, limits, installation) }),
@@ -137,7 +138,7 @@ function searchText(search: Search | null): string {
     );
   const nodes = formatQuantity(search.nodeCount, 'node');
   const mayKill = search.faults.includes('kill');
-  const options = `--node-count ${search.nodeCount}${mayKill ? '' : ' --faults loss'} --time-limit 600`;
+  const options = `--node-count ${search.nodeCount}${mayKill ? '' : ' --faults loss'} --time-limit ${searchLimitS}`;
   return (
     `the test "hunt" runs ${nodes}${mayKill ? '' : ' and kills none'}. A search that finds nothing is no proof; ` +
     `to search longer, use ${ownCommand} hunt --bin PROGRAM ${options}`
