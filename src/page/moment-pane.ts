@@ -7,10 +7,9 @@ import { assumedLines, sortAgreementFirst, type Verdict } from '../checker/verdi
 import { certificateParts } from '../checker/certificate/certificate-sentences.js';
 import { type PropertyFinding, propertyFindings } from '../checker/property-findings.js';
 import type { NodeId } from '../paxos/ballot.js';
-import { decreeOfRow } from '../views/diagram/row-text.js';
 import { protocolScreenOf } from '../protocols/screens.js';
 import { branchMilestones } from '../timeline/branch.js';
-import { type DecisionReasons, whyDecided } from '../timeline/why-decided.js';
+import type { DecisionReasons } from '../timeline/why-decided.js';
 import type { PastMoment } from '../timeline/timeline.js';
 import { type Column, nameColumn } from '../tui/parts/column.js';
 import { decisionUnitIn, type RunFacts } from '../tui/state/facts.js';
@@ -22,7 +21,7 @@ import { formatQuantity, formatSeconds } from '../views/words/words.js';
 import { type Branch, summaryOf } from './branch.js';
 import { button, create, elementById, fill, linkTimes } from './elements.js';
 import { bringIntoSight } from './page-shell.js';
-import type { RunStory } from './run-story.js';
+import { reasonsAt, type RunStory } from './run-story.js';
 import { obstacleHeading } from '../checker/verdict/obstacle.js';
 
 const verdictTexts = { holds: '✓ Safety holds', violated: '✕ VIOLATED', unknown: '? Unknown' } as const;
@@ -197,13 +196,6 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
 export function showChecks(): void {
   elementById<HTMLDetailsElement>('checked').open = true;
   bringIntoSight(elementById('evidence').hasChildNodes() ? 'evidence' : 'checked');
-}
-
-/** Explains the slot or decree of a row. If the row names none, or is null, explains the latest chosen one. */
-export function reasonsAt({ feed, rows, rowEvents, diagramNames }: RunStory, row: number | null): DecisionReasons {
-  const shown = row === null ? undefined : rows[row];
-  const event = row === null ? feed.timeline.total : (rowEvents[row] ?? 0);
-  return whyDecided(feed.timeline, event, shown === undefined ? null : decreeOfRow(shown, diagramNames));
 }
 
 /** Shows why a value was chosen: its ballot, its quorum and so on. Each timestamp links to its event. */

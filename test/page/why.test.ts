@@ -2,8 +2,7 @@
 // @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { certificateLines } from '../../src/checker/certificate/certificate-sentences.js';
-import { reasonsAt } from '../../src/page/moment-pane.js';
-import { runStoryOf } from '../../src/page/run-story.js';
+import { reasonsAt, runStoryOf } from '../../src/page/run-story.js';
 import { testSeeds } from '../seeds.js';
 import { simulatedRecords } from './simulated-records.js';
 

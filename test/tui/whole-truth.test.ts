@@ -55,7 +55,11 @@ describe.each(['multicast', 'replicas'])('after %s has idled', (name) => {
   });
 
   test('hidden rows push no row out of a diagram that stays open', async () => {
-    const feed = new RecordFeed(() => {}, expect.fail, { ...feedOptionsByKind.simulated, ...limits });
+    const feed = new RecordFeed(
+      () => {},
+      (error) => expect.fail(`${error}`),
+      { ...feedOptionsByKind.simulated, ...limits },
+    );
     const sources = { log: feed.eventLog, messages: feed.messages, turningPoints: feed.turns };
     const bounded = new DiagramRows(500, false);
     const whole = new DiagramRows(Infinity, false);
