@@ -98,13 +98,13 @@ export const noReasonFoundText = 'paxos-tui found no further cause. If the clust
  */
 export function undecidedReason(
   preset: Preset | null,
-  { state, cause, why }: ExpectationResult,
+  { state, cause, why, warnings }: ExpectationResult,
   stuck: string | null,
 ): string | null {
   const isAwaited = preset?.expect.outcome !== 'undecided';
   if (state === 'held' && isAwaited) return null;
   if (why !== undefined) return why;
-  return stuck ?? (state === 'failed' && isAwaited && cause === undefined ? noReasonFoundText : null);
+  return stuck ?? warnings ?? (state === 'failed' && isAwaited && cause === undefined ? noReasonFoundText : null);
 }
 
 /**

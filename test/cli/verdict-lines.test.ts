@@ -12,9 +12,12 @@ test.each([
   ['holds', noReasonFoundText, true],
   ['violated', noReasonFoundText, false],
   ['violated', 'a2 is down', true],
+  ['holds', 'the run warned', true],
+  ['violated', 'the run warned', false],
 ] as const)('with the verdict "%s", the reason "%s" is printed: %s', (state, stuck, isPrinted) => {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  const expectation = { state: 'failed', text: 'nothing was decided' } as const;
+  const warnings = stuck === 'the run warned' ? { warnings: stuck } : {};
+  const expectation = { state: 'failed', text: 'nothing was decided', ...warnings } as const;
   printResult({ ...createJudge().verdict(), state }, { expectation, stuck }, '1', {} as RunOptions);
   expect(String(write.mock.calls[0]?.[0]).includes(`why: ${stuck}`)).toBe(isPrinted);
 });

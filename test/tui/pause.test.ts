@@ -11,7 +11,7 @@ test('":pause at" pauses, Right takes a step, "." one event, and Z goes on', asy
   const { store, type, pass, header } = await openDashboard('run3');
   await type(...':pause at prepares', 'enter');
   await pass(10_000);
-  expect(headerRows({ ...store.state, columns: 90 }, store.facts, 2)[0]).toMatch(/PAUSED .* messages wait/);
+  expect(header()).toMatch(/PAUSED .* messages wait/);
   const { total } = store.facts.events;
   await type('.');
   expect(store.facts.events.total).toBe(total + 1);

@@ -163,6 +163,8 @@ export type ExpectationState = {
   readonly cause?: 'crash' | 'refusals' | 'outage';
   /** Set by a protocol that explains its failures itself. Null if it has no explanation. */
   readonly why?: string | null;
+  /** Repeats the run's warnings. They are given as the reason for a failure only if no other is known. */
+  readonly warnings?: string;
   /** One sentence about the result so far. */
   readonly text: string;
 };

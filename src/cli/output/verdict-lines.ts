@@ -41,9 +41,10 @@ export function printResult(verdict: Verdict, result: FinalResult, seedText: str
     notChecked.length === 0 || checked.length === 0
       ? []
       : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
-  // A violation, or whatever blocks progress, is a likelier cause than the time limit.
+  // A violation, or whatever blocks progress, is a likelier cause than the time limit or a warning.
   const hasCause = verdict.state === 'violated' || progress.state === 'blocked';
-  const hasNoReason = result.stuck === null || (hasCause && result.stuck === noReasonFoundText);
+  const hasNoReason =
+    result.stuck === null || (hasCause && result.stuck === (result.expectation.warnings ?? noReasonFoundText));
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [

@@ -93,8 +93,9 @@ export class HostedAnswerTracker {
 
   state(_view: ClusterView, preset: Preset, elapsedMs: number, withinMs: number): ExpectationState {
     const result = this.#judge(preset, elapsedMs, withinMs);
-    if (result.state !== 'failed' || result.cause === 'crash' || !this.#warnings?.size) return result;
-    return { ...result, why: `the run warned that ${[...this.#warnings.values()].join('. Also, ')}` };
+    const isExplained = result.cause === 'crash' || result.cause === 'outage';
+    if (result.state !== 'failed' || isExplained || !this.#warnings?.size) return result;
+    return { ...result, warnings: `the run warned that ${[...this.#warnings.values()].join('. Also, ')}` };
   }
 
   #judge({ configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {
