@@ -8,7 +8,7 @@ import { openTerminal } from './terminal.js';
 // The colours are chosen when the dashboard is first imported. xterm.js has all 256, in every browser.
 chalk.level = 2;
 const terminal = openTerminal();
-const installation = { ...browserInstallation(), putInAddress };
+const installation = { ...browserInstallation(), putInAddress, onLeave };
 let shownAddress = location.hash;
 
 function putInAddress(words: readonly string[]): string | null {
@@ -17,6 +17,11 @@ function putInAddress(words: readonly string[]): string | null {
   location.replace(written.value);
   shownAddress = location.hash;
   return null;
+}
+
+/** An address still fits if its run begins again, unless `:save preset` has put the played run into it. */
+function onLeave(isSameTarget: boolean): void {
+  if (!isSameTarget || shownAddress !== address) putInAddress([]);
 }
 
 addEventListener('error', ({ error }) => process.emit('uncaughtException', error));

@@ -315,6 +315,16 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(screen).toContain('decree 2');
   });
 
+  test('the link of a saved run leaves the address when the preset starts again', async () => {
+    await page.load('#run3', 'run3 · simulation');
+    await page.enter(':', 'kill a1');
+    await download('save preset', 'mine.yaml');
+    await page.see('is now a link');
+    await page.press(':', ...'sim run3', 'Enter', 'y');
+    await page.see(/3 of 3 (acceptors )?up/);
+    expect(await tab.evaluate('location.hash')).toBe('');
+  });
+
   test('a demo waits at its captions, and its saved link shows the plan instead', async () => {
     await page.load('#adopt --seed 1', /Demo .*\n PAUSED/);
     await page.see(/ 1\/\d .*\n PAUSED/);

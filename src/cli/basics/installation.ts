@@ -21,6 +21,8 @@ export type Installation = ShippedFiles & {
   readonly copyText: CopyText;
   /** In a browser: makes this command line the page's address, without running it. Returns why not, or null. */
   readonly putInAddress?: (words: readonly string[]) => string | null;
+  /** In a browser: takes the run that the user has left out of the address. */
+  readonly onLeave?: (isSameTarget: boolean) => void;
   /** Null in a browser, which can only simulate our own protocols. */
   readonly computer: Computer | null;
 };

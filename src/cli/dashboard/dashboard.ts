@@ -117,7 +117,7 @@ async function startDashboard(
     savePlace: installation.savePlace,
     createLivePacking: installation.computer?.createLivePacking,
     copyText: installation.copyText,
-    onLeave: () => installation.putInAddress?.([]),
+    onLeave: installation.onLeave,
   });
   await guard?.dismiss();
   // The user chose when to end the run, so what was still to come needs no warning.

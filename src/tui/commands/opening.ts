@@ -51,7 +51,7 @@ export async function openTarget(context: CommandContext, to: HomeTarget): Promi
       return;
     }
     const { openedTarget } = store.state;
-    if (openedTarget === null || !isSameTarget(openedTarget, to)) context.onLeave?.();
+    context.onLeave?.(openedTarget !== null && isSameTarget(openedTarget, to));
     if (context.run !== null) await closeRun(context);
   }
   // The user may have quit while the target was being opened, or while the previous run was ending.
@@ -76,7 +76,7 @@ export async function checkTarget(context: CommandContext, to: HomeTarget): Prom
 }
 
 export async function leaveRun(context: CommandContext): Promise<void> {
-  context.onLeave?.();
+  context.onLeave?.(false);
   await closeRun(context);
   context.store.dispatch({ type: 'left' });
   context.store.showRun(null, null);
