@@ -219,12 +219,9 @@ export function showCertificate(story: RunStory, facts: RunFacts, row: number | 
 function noCertificateText(facts: RunFacts, reasons: DecisionReasons | null): string {
   if (reasons === null)
     return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
-  if (!hasAllSteps(facts))
+  if ((facts.cluster.preset?.trace ?? 'steps') !== 'steps')
     return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
   if (reasons.missingRecordsReason !== null)
     return 'This run is too long to search here. Select a row that says CHOSEN.';
   return `Up to this event, no value has a quorum of votes in ${decisionUnitIn(facts)} ${reasons.decree}.`;
 }
-
-export const hasAllSteps = ({ cluster }: Pick<RunFacts, 'cluster'>): boolean =>
-  (cluster.preset?.trace ?? 'steps') === 'steps';

@@ -64,7 +64,8 @@ function certificatesOf(
 ): DecreeCertificates {
   const certifier = new DecisionCertifier(decree);
   for (const record of records) certifier.fold(record);
-  const asked = decree ?? certifier.firstConflictingDecree() ?? certifier.lastChosen() ?? firstDecree;
+  const asked =
+    decree ?? certifier.firstConflictingDecree() ?? certifier.lastDecided({ countsVotes: true }) ?? firstDecree;
   const decided = certifier.certificatesOf(asked);
   return { decree: asked, certificates: decided.length > 0 ? decided : certifier.certificatesFromVotes(asked) };
 }

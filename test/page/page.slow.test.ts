@@ -338,7 +338,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(/It replaces what you changed before: (.*)\.$/.exec(String(await shown('notice')))?.[1]).toBe(replaced);
   });
 
-  test("} goes to the leader and the decisions of a user's protocol, or says that it has no marks", async () => {
+  test("} goes to the leader and the decisions of a user's protocol, and denies no others", async () => {
     await openKind('raft');
     await press('g');
     for (const sentence of [/role leader/, /decides no-op/, /decides .* in slot 1/]) {
@@ -347,7 +347,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     }
     await openKind('counted');
     await press('{');
-    expect(await shown('notice')).toContain('Leaders and decisions are not marked');
+    expect(await shown('notice')).toBe('No marked event comes earlier.');
   });
 
   test.each([

@@ -104,21 +104,14 @@ export class DecisionCertifier {
     this.#isOver ||= record.kind === 'end';
   }
 
-  /** Returns the latest decree with a known decision, or null. */
-  lastDecided(): Decree | null {
+  /** Returns the latest decree with a known decision, or null. With `countsVotes`, a quorum of votes is enough. */
+  lastDecided({ countsVotes = false } = {}): Decree | null {
     let last: Decree | null = null;
-    for (const { decree, learnedDecisions } of this.#latest.allEvents()) {
-      if (learnedDecisions.length > 0 && (last === null || decree > last)) last = decree;
+    for (const events of this.#latest.allEvents()) {
+      const isDecided = events.learnedDecisions.length > 0 || (countsVotes && this.#valuesFromVotes(events).length > 0);
+      if (isDecided && (last === null || events.decree > last)) last = events.decree;
     }
     return last;
-  }
-
-  /** Like `lastDecided`, but a quorum of votes is enough. */
-  lastChosen(): Decree | null {
-    const chosen = [...this.#latest.allEvents()].filter(
-      (events) => events.learnedDecisions.length > 0 || this.#valuesFromVotes(events).length > 0,
-    );
-    return chosen.sort((a, b) => a.decree - b.decree).at(-1)?.decree ?? null;
   }
 
   /** Returns the lowest decree with two decided values, or null. */
