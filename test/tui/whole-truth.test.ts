@@ -76,6 +76,45 @@ describe.each(['multicast', 'replicas'])('after %s has idled', (name) => {
   });
 });
 
+test('a kept row shows that its held message has arrived at last', async () => {
+  const user = await openDashboard('replicas', 1, false, undefined, ['pace=full']);
+  await user.pass(2_000);
+  await user.type(':', ...'hold r0 -> r1 of accept', 'enter', 'p', ...'put H 1', 'enter');
+  for (let left = 30; left > 0; left--) await user.pass(1_000);
+  await user.type('H');
+  await user.pass(1_000);
+  const { feed } = readLog(user.records, { messagesMax: 400 });
+  const accept = feed.shownEvents.messages.find(
+    ({ to, message }) => to === 1 && JSON.stringify(message).includes('put H 1'),
+  );
+  expect([accept?.state, (accept?.id ?? Infinity) < feed.messages.dropped]).toEqual(['delivered', true]);
+});
+
+describe('below the trace level steps', () => {
+  async function open(level: string) {
+    const user = await openDashboard('replicas', 1, false, undefined, ['pace=full', `trace=${level}`]);
+    await user.pass(2_000);
+    return user;
+  }
+
+  test.each([
+    ['3', 'accept'],
+    ['4', 'put A'],
+  ])('the list %s does not deny "%s"', async (key, words) => {
+    const reader = readLog((await open('decisions')).records);
+    await reader.press(key, ...filter(words));
+    expect(textOf(reader)).toContain('use --set trace=steps');
+  });
+
+  test('counts deny no leader, and hide no wipe', async () => {
+    const user = await open('counters');
+    expect(user.header()).not.toContain('no leader');
+    await user.type(':', ...'wipe r1', 'enter', 'y');
+    await user.pass(2_000);
+    expect(user.header()).toContain('"members remove r1 add r1"');
+  });
+});
+
 describe('under load', () => {
   const open = async () => readLog(await recordsOf('replicas', 1_000, 'load 8'), { messagesMax: 200 });
 

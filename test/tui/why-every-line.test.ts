@@ -122,11 +122,28 @@ describe('in a log with four slots', () => {
     ['filtered slots', ['4', ...filter('slot 1')], 1],
     ['a filtered diagram, whose last row also has a vote for slot 2', ['5', ...filter('slot 1')], 1],
     ['the row of the viewed event', ['5', ...search('accepts "append'), 'enter'], 2],
+    ['a filter with a node', ['5', ...filter('r1 slot 1')], 1],
+    ['a filter after an old search', ['5', ...search('accepts'), 'F', ...filter('slot 1')], 1],
     ['the row of a read', ['5', ...search('reads its state')], noSlot],
     ['the row of a promise', ['5', ...search('promises ballot')], noSlot],
     ['the line of an answer', ['2', ...search('answers "cas')], noSlot],
   ])('y at %s', async (_, keys, answer) => {
     expect(answerOf(await openWith(...keys))).toBe(answer);
+  });
+
+  test('y at an event without a line takes the slot of its message, or none', async () => {
+    const user = await openWith('2', ...search('r0 accepts "append'), 'enter', 'enter');
+    const answers = new Set<number | string>();
+    for (let left = 40; left > 0; left--) {
+      await user.type('.');
+      const { viewedEvent, events } = user.store.facts;
+      const record = events.recordAt(viewedEvent?.event ?? 0);
+      if (viewedEvent?.hasNoLogLine !== true || record?.kind !== 'step') continue;
+      const message = record.input.type === 'message' ? record.input.message : {};
+      expect(answerOf(user)).toBe('first' in message ? message.first : noSlot);
+      answers.add(answerOf(user));
+    }
+    expect([answers.has(2), answers.has(noSlot)]).toEqual([true, true]);
   });
 
   test('y under a filter of the diagram does not wait for a frame', async () => {

@@ -33,6 +33,7 @@ import {
   noMessagesText,
   type PaneOptions,
   titleRow,
+  unrecordedText,
 } from '../parts/list-pane.js';
 import { isDiagramFocused, type State } from '../state/state.js';
 import { diagramEvidence, shownEvidence } from '../state/guide.js';
@@ -112,7 +113,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
     countText: listCountText({ ...list, droppedCount: 0 }, facts),
     headRows: layout === null ? [] : [paintColumnNames(layout, state, list.droppedCount)],
     lines,
-    emptyReason: emptyListReason(list, facts, noMessagesText(list, facts)),
+    emptyReason: unrecordedText('messages', facts) ?? emptyListReason(list, facts, noMessagesText(list)),
     width,
     rows: titleRows + room,
     glyphs,

@@ -196,7 +196,10 @@ export class DiagramView {
   }
 
   decreeOf(row: DiagramRow, { eventLog: { filter, search } }: State): Decree | null {
-    return this.#cachedNames && decreeOfRow(row, this.#cachedNames.diagramNames, search || filter);
+    return (
+      this.#cachedNames &&
+      decreeOfRow(row, this.#cachedNames.diagramNames, (this.window.chosen !== null && search) || filter)
+    );
   }
 
   diagramNamesFor(configuration: ClusterLayout): DiagramNames {

@@ -22,6 +22,7 @@ import {
   type ListView,
   type WindowPaneOptions,
   noMessagesText,
+  unrecordedText,
 } from '../parts/list-pane.js';
 import { matchPatternOf, withMatches } from '../parts/matches.js';
 import { paragraphRows } from '../parts/rows.js';
@@ -116,7 +117,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
     parts: listTitleParts(view, { notes, hint }),
     countText: listCountText(view, facts),
     lines,
-    emptyReason: emptyListReason(view, facts, noMessagesText(view, facts)),
+    emptyReason: unrecordedText('messages', facts) ?? emptyListReason(view, facts, noMessagesText(view)),
     width,
     rows,
     glyphs,

@@ -19,7 +19,7 @@ import { isEventOfMessage } from './message-pane.js';
 import { filterOf, focusedList, type State } from '../state/state.js';
 import { shownPane, topPane } from '../state/view.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
-import type { PastMoment } from '../../timeline/timeline.js';
+import { nextLineId, type PastMoment } from '../../timeline/timeline.js';
 import { firstDecreeOf, type EventLogLine } from '../../views/sentences/sentence.js';
 import { explainLastRecord } from '../../views/sentences/explanations.js';
 
@@ -140,7 +140,7 @@ export class PastView {
   }
 
   #highlightedLines(state: State): readonly Pick<EventLogLine, 'decree'>[] {
-    const { eventLog, messages, slots, diagram } = this.panes;
+    const { eventLog, eventLogFold, messages, slots, diagram } = this.panes;
     const hasFilter = filterOf(state, focusedList(state)) !== '';
     // The picture has its second row to say what the viewed event is about.
     const viewed = topPane(state.view) === null ? null : this.panes.highlightedEvent;
@@ -158,8 +158,14 @@ export class PastView {
         return diagram.window
           .highlighted(hasFilter, viewed && ((row) => coversEvent(row, viewed.event)))
           .map((row) => ({ decree: diagram.decreeOf(row, state) ?? undefined }));
-      default:
-        return eventLog.highlighted(hasFilter, viewed && (({ id }) => id >= viewed.firstLineId));
+      default: {
+        // An event without a line gets a row of its own, which names the step's input.
+        const isUnlogged =
+          viewed !== null && eventLog.chosen === null && viewed.firstLineId === nextLineId(eventLogFold);
+        if (!isUnlogged) return eventLog.highlighted(hasFilter, viewed && (({ id }) => id >= viewed.firstLineId));
+        const input = record?.kind === 'step' ? record.input : null;
+        return [{ decree: input?.type === 'message' ? decreeOfMessage(input.message) : null }];
+      }
     }
   }
 

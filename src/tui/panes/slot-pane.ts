@@ -13,6 +13,7 @@ import {
   listTitleParts,
   type ListView,
   type PaneOptions,
+  unrecordedText,
 } from '../parts/list-pane.js';
 import { matchPatternOf, withMatches } from '../parts/matches.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -71,7 +72,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
     countText: listCountText(view, facts),
     headRows: head === 1 ? [columnTitlesRow(columns, width, facts)] : [],
     lines,
-    emptyReason: emptyListReason(view, facts, 'no proposal was reported yet'),
+    emptyReason: unrecordedText('values', facts) ?? emptyListReason(view, facts, 'no proposal was reported yet'),
     width,
     rows,
     glyphs,

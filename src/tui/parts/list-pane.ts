@@ -197,9 +197,12 @@ export function emptyListReason(view: ListView, { events }: RunFacts, otherwise:
   return otherwise;
 }
 
-/** The reason for an empty list of messages. Messages are only recorded at trace level `steps`. */
-export function noMessagesText({ itemNoun, hiddenItems, droppedCount }: ListView, { cluster }: RunFacts): string {
-  if ((cluster.preset?.trace ?? 'steps') !== 'steps') return 'to record messages, use --set trace=steps';
+/** Why a list lacks these things, whatever its filter; null at the trace level `steps`, which records them. */
+export const unrecordedText = (things: string, { cluster }: RunFacts): string | null =>
+  (cluster.preset?.trace ?? 'steps') === 'steps' ? null : `to record ${things}, use --set trace=steps`;
+
+/** The reason for an empty diagram or list of messages. */
+export function noMessagesText({ itemNoun, hiddenItems, droppedCount }: ListView): string {
   if (droppedCount === 0) return `no ${itemNoun} to show yet`;
   return `no recent ${itemNoun}${hiddenItems === null ? '' : ` besides ${hiddenItems}`}; / searches older ones`;
 }

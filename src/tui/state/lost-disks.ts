@@ -12,7 +12,7 @@ type AdvisedFacts = Pick<RunFacts, 'cluster'> & Partial<RunFacts>;
 /** Returns null if no node has lost its say with its disk. */
 export function lostDiskAdvice(facts: RunFacts): string | null {
   const loss = diskLossOf(facts.cluster);
-  if (loss === null) return null;
+  if (loss === null) return unseenRepairTexts(facts)[0] ?? null;
   const { nodes, outlook } = loss;
   const fact = `H cannot bring back the ${nodes.length === 1 ? 'disk' : 'disks'} of ${labelsOf(loss)}.`;
   if (!mayAct(facts)) return fact;
@@ -28,7 +28,7 @@ export function lostDiskAdvice(facts: RunFacts): string | null {
 export function repairTexts(facts: AdvisedFacts): readonly string[] {
   const loss = diskLossOf(facts.cluster);
   const wiped = loss === null ? undefined : unrepairedOf(loss, facts);
-  if (loss === null || wiped === undefined) return [];
+  if (loss === null || wiped === undefined) return unseenRepairTexts(facts);
   if (loss.outlook !== 'repairable') {
     const none = 'no repair can work';
     const advice = mayAct(facts) ? `${none}: ${newRunAdvice(facts)}` : none;
@@ -43,6 +43,15 @@ export function repairTexts(facts: AdvisedFacts): readonly string[] {
   const advice = repairAdvice(wiped, facts, isHindered ? 'end the faults, then ' : '');
   const starts = [`${fact}. To let it vote again, `, `${fact}: `, `to repair ${wiped.label}, `, ''];
   return [...starts.map((start) => start + advice), `${wiped.label} ${needs}`];
+}
+
+/** At the trace level `counters`, the run shows a wipe, but not who the members are. */
+function unseenRepairTexts({ cluster }: AdvisedFacts): readonly string[] {
+  if (cluster.preset?.trace !== 'counters') return [];
+  const wiped = [...cluster.nodes.values()].find((node) => node.roles.includes('replica') && !node.hasOriginalDisk);
+  if (wiped === undefined) return [];
+  const text = `${wiped.label} votes only after "${repairCommand(wiped)}"`;
+  return [`${wiped.label} was wiped: ${text}, which counts do not show`, text];
 }
 
 /** What the cluster would be left with if this node were wiped. Null if there is nothing to do about it. */

@@ -163,7 +163,10 @@ export function decreeOfRow(row: DiagramRow, diagramNames: DiagramNames, filter 
   const { turningPoint: turn } = row;
   if (turn?.type === 'chosen') return singleDecreeOf(turn.decree, turn.count);
   const actions = rowActions(row, diagramNames);
-  const isSought = textMatcher(filter, ({ text }: Action, words) => text.toLowerCase().includes(words));
+  const isSought = textMatcher(filter, ({ text, decree }: Action, words) => {
+    const [, slot] = /\bslot (\d+)/.exec(words) ?? [];
+    return slot === undefined ? text.toLowerCase().includes(words) : decree === Number(slot);
+  });
   return firstDecreeOf([...actions.filter(isSought), ...actions]);
 }
 

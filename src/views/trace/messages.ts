@@ -19,6 +19,7 @@ import { type HeldMessageCopy, HeldMessageView, MessageIndex } from './message-i
 import { nodeOfMemberId } from '../../paxos/members.js';
 import { keepNewest } from '../../collections/update.js';
 import { findSentMessage, messageKeyText, type SentCopy, sentCopiesOf } from './step.js';
+import { isRoutineMessage } from '../words/message-words.js';
 import { forkInto } from './fork.js';
 import { readEffect } from './step-events.js';
 import { fateAfter, type FateEvent, fateEventOf, fateOfSent, type MessageFate } from './message-fate.js';
@@ -104,6 +105,8 @@ class MessageFold implements MessagesView {
    * under the message's key.
    */
   private readonly earlyOutcomes = new Map<string, MessageOutcome[]>();
+  /** Dropped messages that may still arrive, by key. The diagram can still show them, and needs their outcome. */
+  private readonly unfinished = new Map<string, TrackedMessage>();
   private readonly exitedNodes = new Set<NodeId>();
   /** The current ballot of each proposer. Replies to earlier ballots are too late. */
   private readonly ballots = new Map<NodeId, { readonly decree: Decree; readonly ballot: Ballot }>();
@@ -122,6 +125,7 @@ class MessageFold implements MessagesView {
       messages: messages.map((message) => ({ ...message })),
       dropped: this.nextId - messages.length,
       index: null,
+      unfinished: new Map(),
     });
   }
 
@@ -201,7 +205,7 @@ class MessageFold implements MessagesView {
   }
 
   #recordOutcome(key: MessageKey, outcome: MessageOutcome): void {
-    const known = this.#messageIndex.find(key);
+    const known = this.#messageIndex.find(key) ?? this.unfinished.get(messageKeyText(key));
     if (known !== undefined) {
       applyOutcome(known, outcome, this.event);
       return;
@@ -250,7 +254,8 @@ class MessageFold implements MessagesView {
     if (event.type !== 'exited') return;
     this.exitedNodes.add(subject);
     const outcome = { event: 'no receiver', atMs: record.atMs, isLate: false, stateDetail: '' } as const;
-    for (const message of this.messages) if (message.to === subject) applyOutcome(message, outcome, this.event);
+    for (const message of [...this.unfinished.values(), ...this.messages])
+      if (message.to === subject) applyOutcome(message, outcome, this.event);
   }
 
   /** Drops the oldest messages. This happens in batches, since each `splice` shifts the whole array. */
@@ -259,6 +264,9 @@ class MessageFold implements MessagesView {
     const old = this.messages.splice(0, this.messages.length - this.messagesMax);
     this.#messageIndex.dropMessages(old);
     this.dropped += old.length;
+    for (const each of old)
+      if (each.fate.end === null && !isRoutineMessage(each.message))
+        keepNewest(this.unfinished.set(messageKeyText(each.key), each), this.messagesMax);
   }
 }
 

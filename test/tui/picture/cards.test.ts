@@ -67,7 +67,7 @@ test('the screen says "no quorum" once', async () => {
 test('under load, the table has the size of a batch, and no generated answers', async () => {
   const feed = feedOf(await recordsOf('replicas', { untilMs: 19_000, requests: [[15_000, load]] }));
   const text = screenOf(stateAt(120, 36), feed).join('\n');
-  expect(text).toMatch(/r0 +leader .* batch of \d+ /);
+  expect(text).toMatch(/r0 +leader .* \d+: \d+ comm/);
   expect(text).toMatch(/c3 .* requests done, 16 pending$/m);
 });
 

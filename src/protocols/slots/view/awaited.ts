@@ -52,8 +52,9 @@ export function slotAwaited(request: ClientRequest | null, run: DecidingRun): Aw
 function awaitedLeader(run: DecidingRun): Awaited {
   const candidate = [...run.cluster.nodes.values()].find(({ replica }) => replica?.state === 'scouting');
   const isFailure = logViewOf(run).ballot !== null;
+  const stage = isFailure ? 'no leader' : 'no leader yet';
   return {
-    stage: isFailure ? 'no leader' : 'no leader yet',
+    stage: run.cluster.preset?.trace === 'counters' ? '' : stage,
     isFailure,
     needs: [needOfAll([...nodesAs('proposer', run), ...slotQuorums(run).voters])],
     remark: candidate === undefined ? '' : campaignText(candidate, run),

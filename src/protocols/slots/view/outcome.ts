@@ -30,6 +30,7 @@ function cutOffOutcome(run: ShownRun): readonly Outcome[] {
 
 function leaderOutcome(run: ShownRun): readonly Outcome[] {
   const { cluster } = run;
+  if (cluster.preset?.trace === 'counters') return []; // Counts do not show who leads.
   const leader = cluster.leader === null ? undefined : cluster.nodes.get(cluster.leader);
   if (leader === undefined || !isAlive(leader)) return [{ text: 'no leader', tone: 'warn' }];
   // `cutOffOutcome` tells of this one.
