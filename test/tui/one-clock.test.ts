@@ -68,6 +68,13 @@ test.each([
   expect(clockCell(factsOf(brief), atMs)).toBe(text);
 });
 
+test('a pause gives up the speed only for the waiting messages', async () => {
+  const { header, pass, type } = await openDashboard('replicas');
+  await pass(10_000);
+  await type('Z');
+  expect(header()).toMatch(/PAUSED .*(message.* wait|slow)/);
+});
+
 test('a paused simulation keeps its clock in the first row', async () => {
   const { header, pass, type } = await openDashboard('run3');
   await pass(1_000);

@@ -8,6 +8,7 @@ import { expandedLinePage } from '../../src/tui/screens/pages/line-page.js';
 import { DiagramRows, isShownAtLevel } from '../../src/views/diagram/rows.js';
 import { RecordFeed, feedOptionsByKind } from '../../src/timeline/feed.js';
 import { readLog } from './log-reader.js';
+import { headline } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 async function recordsOf(name: string, ms: number, ...commands: readonly string[]): Promise<readonly TraceRecord[]> {
@@ -83,11 +84,15 @@ test('a kept row shows that its held message has arrived at last', async () => {
   for (let left = 30; left > 0; left--) await user.pass(1_000);
   await user.type('H');
   await user.pass(1_000);
-  const { feed } = readLog(user.records, { messagesMax: 400 });
+  const reader = readLog(user.records, { messagesMax: 400 });
+  const { feed } = reader;
   const accept = feed.shownEvents.messages.find(
     ({ to, message }) => to === 1 && JSON.stringify(message).includes('put H 1'),
   );
   expect([accept?.state, (accept?.id ?? Infinity) < feed.messages.dropped]).toEqual(['delivered', true]);
+  await reader.press('5', ':', ...'time 25s', 'enter');
+  const past = reader.store.panes.diagram.window.matchingItems().flatMap(({ messages }) => messages);
+  expect(past.find(({ id }) => id === accept?.id)?.state).toBe('in flight');
 });
 
 describe('below the trace level steps', () => {
@@ -112,6 +117,9 @@ describe('below the trace level steps', () => {
     await user.type(':', ...'wipe r1', 'enter', 'y');
     await user.pass(2_000);
     expect(user.header()).toContain('"members remove r1 add r1"');
+    await user.type(':', ...'wipe r2', 'enter', 'y', 'p', ...'put a 1', 'enter');
+    await user.pass(8_000);
+    expect(headline(user.store.facts, 200)).toMatch(/^WAITING.* no answer yet · r1 votes only/);
   });
 });
 

@@ -5,7 +5,7 @@ import { decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js'
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import { coversEvent, type RowSources } from '../../views/diagram/rows.js';
 import { unloggedEventText } from '../../views/sentences/event-log.js';
-import { decreeOfMessage } from '../../views/trace/messages.js';
+import { decreeOfMessage, messagesKnownAt } from '../../views/trace/messages.js';
 import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
@@ -90,9 +90,15 @@ export class PastView {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
       this.#changingKeys = null;
       const { eventLog, messages, turns } = this.#moment;
+      const { shownEvents } = this.#feed;
+      const shown = {
+        ...shownEvents,
+        messages: messagesKnownAt(shownEvents.messages, this.#moment.event),
+        lines: [...shownEvents.lines],
+      };
       // The slot view keeps its cursor while the user steps through past events.
       this.panes = {
-        ...createLivePanes(eventLog, messages, { turningPoints: turns, shown: this.#feed.shownEvents }),
+        ...createLivePanes(eventLog, messages, { turningPoints: turns, shown }),
         slots: this.#live.slots,
       };
       this.panes.highlightedEvent = this.#moment;

@@ -96,7 +96,9 @@ function unhinderedText(moment: Moment, mayNeedOthers: boolean): string {
     ),
   );
   if (spared !== '') return `no answer yet; ${spared}${mayNeedOthers ? '' : ', but the others suffice'}`;
-  const isWhole = !hasFaults(faultSettings) && nodeTexts(all, moment).length === 0;
+  // Counts do not show whether a wiped replica was repaired.
+  const hasUnseenLoss = moment.cluster.preset?.trace === 'counters' && all.some((node) => !node.hasOriginalDisk);
+  const isWhole = !hasFaults(faultSettings) && nodeTexts(all, moment).length === 0 && !hasUnseenLoss;
   return isWhole ? 'no answer yet; no fault is in its way' : 'no answer yet';
 }
 

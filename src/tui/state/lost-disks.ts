@@ -51,7 +51,7 @@ function unseenRepairTexts({ cluster }: AdvisedFacts): readonly string[] {
   const wiped = [...cluster.nodes.values()].find((node) => node.roles.includes('replica') && !node.hasOriginalDisk);
   if (wiped === undefined) return [];
   const text = `${wiped.label} votes only after "${repairCommand(wiped)}"`;
-  return [`${wiped.label} was wiped: ${text}, which counts do not show`, text];
+  return [`${text}, if a quorum still has its disks`, text];
 }
 
 /** What the cluster would be left with if this node were wiped. Null if there is nothing to do about it. */

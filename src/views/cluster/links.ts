@@ -104,13 +104,9 @@ function willArrive(flight: Flight, cluster: ClusterView, atMs: number): boolean
   const { key, to, message, fate, sentUnder, durationMs } = flight;
   const { faultSettings, pace, pauseLateMs } = cluster;
   const copy = { key, to, type: message.type };
-  // A simulated restart takes no time, so the new process gets a message that is not yet due. A pause drops it.
-  const isOvertaken = fate.end === 'no receiver' && !cluster.isPaused && cluster.nodes.get(to)?.processState === 'up';
-  if ((fate.flyingCopies === 0 && !isOvertaken) || (faultSettings !== null && isHeldByRule(faultSettings, copy)))
-    return false;
+  if (fate.flyingCopies === 0 || (faultSettings !== null && isHeldByRule(faultSettings, copy))) return false;
   const heavy = sentUnder?.rules.flatMap((rule, index) => (meanLossRatio(rule) >= heavyLossRatio ? index : []));
   const delaysMs = sentUnder === null ? [0] : drawDeliveryDelays(sentUnder, paces[pace], copy, new Set(heavy));
-  if (isOvertaken) return delaysMs.some((delayMs) => cluster.runningTime.msAt(atMs) <= flight.sentAtMs + delayMs);
   const ageMs = flightStateAgeMs(flight, cluster, atMs) - pauseLateMs;
   return delaysMs.some((delayMs) => ageMs < Math.max(delayMs, durationMs) + flightOverdueMs);
 }

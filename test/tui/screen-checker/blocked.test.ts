@@ -118,21 +118,7 @@ describe('with accepts on their way', () => {
     const user = await afterFaults(target, faults);
     expect(user.frame().badge.text).toContain('BLOCKED');
     await user.type('Z');
-    await user.wait(10);
     expect(await answeredThoughBlocked(user)).toEqual([]);
-  });
-
-  test('a delayed accept counts, if a restarted acceptor will still get it', async () => {
-    const user = await open('run3', 1);
-    await user.wait(5_000);
-    await command(user, 'delay 6s of accept');
-    await user.type('p', ...'tea', 'enter');
-    await user.wait(50);
-    for (const fault of ['kill p0', 'restart a1 a2']) await command(user, fault);
-    await user.wait(3_000);
-    expect(user.frame().badge.text).not.toContain('BLOCKED');
-    await user.wait(4_000);
-    expect(user.frame().badge.text).toBe('DECIDED tea');
   });
 
   test('a value that the dead proposer never got has lost to a quorum', async () => {
