@@ -87,7 +87,9 @@ describe.concurrent('the mistake of an incorrect program is reported', () => {
 
 test.concurrent('a refused topology and an ignored option are named once', async () => {
   const { stdout, stderr } = await host('misfit.mjs', 'broadcast', '--rate', '0', '--key-count', '3');
-  expect(stdout.match(/n0 answered the "topology" message with the error .*topology is unknown here/g)).toHaveLength(1);
+  // The closing reason may repeat a warning.
+  const log = stdout.replace(/^why: .*/m, '');
+  expect(log.match(/n0 answered the "topology" message with the error .*topology is unknown here/g)).toHaveLength(1);
   expect(stderr).toContain('--key-count is ignored: it applies only if the workload (-w) is kafka or txn-*');
 });
 

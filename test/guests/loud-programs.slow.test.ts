@@ -72,7 +72,7 @@ test.each([
 test('the closing reason of host, and of its replay, repeats the warning about a long line', async () => {
   const file = path.join(createTemporaryFolder(), 'run.ndjson');
   const options = ['-w', 'consensus', '--headless', '--node-count', '1', '--time-limit', '1', '--record', file];
-  const reason = /^why: the run warned that .*n0 printed a line of more than 8 MiB/m;
+  const reason = /^why: perhaps what the run warned of: .*n0 printed a line of more than 8 MiB/m;
   const hosted = await run('host', '--bin', bin, ...options, '--', 'long-answer', '9000000');
   expect([hosted.code, hosted.stdout]).toEqual([3, expect.stringMatching(reason)]);
   expect((await run('replay', file, '--headless')).stdout).toMatch(reason);

@@ -95,7 +95,7 @@ export class HostedAnswerTracker {
     const result = this.#judge(preset, elapsedMs, withinMs);
     const isExplained = result.cause === 'crash' || result.cause === 'outage';
     if (result.state !== 'failed' || isExplained || !this.#warnings?.size) return result;
-    return { ...result, warnings: `the run warned that ${[...this.#warnings.values()].join('. Also, ')}` };
+    return { ...result, warnings: `perhaps what the run warned of: ${[...this.#warnings.values()].join('. Also, ')}` };
   }
 
   #judge({ configuration }: Preset, elapsedMs: number, withinMs: number): ExpectationState {

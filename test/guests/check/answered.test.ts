@@ -135,13 +135,13 @@ function reasonAfter(warnings: readonly string[], exchanges: readonly Exchange[]
 
 test.each<[string, readonly string[], Exchange, string | null]>([
   ['silence', [], [echo, silence, 'byHost'], noReasonFoundText],
-  ['silence', ['n0 is loud'], [echo, silence, 'byHost'], 'the run warned that n0 is loud'],
-  ['refusals', ['lin-kv is full'], [echo, refusal], 'the run warned that lin-kv is full'],
+  ['silence', ['n0 is loud'], [echo, silence, 'byHost'], 'perhaps what the run warned of: n0 is loud'],
+  ['refusals', ['lin-kv is full'], [echo, refusal], 'perhaps what the run warned of: lin-kv is full'],
   [
     'silence',
     ['n0 left 9 kB for "a"', 'n12 left 1,200 kB for "b"', 'the machine is busy'],
     [echo, silence, 'byHost'],
-    'the run warned that n0 left 9 kB for "a". Also, the machine is busy',
+    'perhaps what the run warned of: n0 left 9 kB for "a". Also, the machine is busy',
   ],
   ['a success', ['n0 is loud'], [echo, answer], null],
 ])('the closing reason after %s and the warnings %j', (_name, warnings, exchange, reason) => {
