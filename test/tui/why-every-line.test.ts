@@ -97,6 +97,7 @@ describe.each(['replicas', 'multicast'])('in %s', (target) => {
     );
     expect(votes).toEqual([...new Set(votes)]);
     expect(rows.join('\n')).toMatch(/repeats its vote for slot \d+/);
+    expect(rows.join('\n')).not.toMatch(/repeats its vote.*repeats its vote/);
   });
 });
 
