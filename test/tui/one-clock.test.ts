@@ -75,6 +75,16 @@ test('a pause gives up the speed only for the waiting messages', async () => {
   expect(header()).toMatch(/PAUSED .*(message.* wait|slow)/);
 });
 
+test('a pause shortens the words of the speed before it gives up the seed', async () => {
+  const { store, type } = await openDashboard('run3');
+  await type('Z');
+  const rows = Array.from(
+    { length: 60 },
+    (_, more) => headerRows({ ...store.state, columns: 80 + more }, store.facts, 2)[0],
+  );
+  expect(rows.join('\n')).toMatch(/seed 1 .* 20x slow · 0:00/);
+});
+
 test('a paused simulation keeps its clock in the first row', async () => {
   const { header, pass, type } = await openDashboard('run3');
   await pass(1_000);

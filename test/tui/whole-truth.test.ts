@@ -92,7 +92,7 @@ test('a kept row shows that its held message has arrived at last', async () => {
   expect([accept?.state, (accept?.id ?? Infinity) < feed.messages.dropped]).toEqual(['delivered', true]);
   await reader.press('5', ':', ...'time 25s', 'enter');
   const past = reader.store.panes.diagram.window.matchingItems().flatMap(({ messages }) => messages);
-  expect(past.find(({ id }) => id === accept?.id)?.state).toBe('in flight');
+  expect(past.find(({ id }) => id === accept?.id)).toMatchObject({ state: 'in flight', endedAtMs: null });
 });
 
 describe('below the trace level steps', () => {

@@ -272,7 +272,7 @@ class MessageFold implements MessagesView {
 
 /** The messages as far as they are known after `event`: one whose fate comes later is still in flight. */
 export const messagesKnownAt = (messages: readonly MessageView[], event: number): readonly MessageView[] =>
-  messages.map((view) => (view.stateEvent > event ? { ...view, state: 'in flight' } : view));
+  messages.map((view) => (view.stateEvent > event ? { ...view, state: 'in flight', endedAtMs: null } : view));
 
 function applyOutcome(message: TrackedMessage, outcome: MessageOutcome, event: number): void {
   const before = message.fate;
