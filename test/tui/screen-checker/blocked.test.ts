@@ -121,6 +121,26 @@ describe('with accepts on their way', () => {
     expect(await answeredThoughBlocked(user)).toEqual([]);
   });
 
+  test.each([
+    ['run3', ['kill p0', 'restart a1 a2'], 'DECIDED'],
+    ['run3', ['kill p0', 'kill a1 a2', 'restart a1'], 'DECIDED'],
+    ['run3', ['kill p0', 'restart a1 a2', 'Z', 'Z'], 'DECIDED'],
+    ['multicast', ['kill p1 p2', 'restart a1 a2'], 'LEARNED 201 of 201'],
+    ['run3', ['kill p0', 'Z', 'restart a1 a2', 'Z'], 'BLOCKED'],
+    ['run3', ['kill p0', 'kill a1 a2', 'Z', 'Z', 'restart a1 a2'], 'BLOCKED'],
+  ])('%s with slow accepts is right about restarts, after %j: %s', async (target, faults, outcome) => {
+    const user = await open(target, 1);
+    await user.wait(5_000);
+    await command(user, 'delay 6s of accept');
+    await user.type('p', ...'tea', 'enter');
+    await user.wait(50);
+    for (const fault of faults) await (fault === 'Z' ? user.type(fault) : command(user, fault));
+    await user.wait(3_000);
+    expect(user.frame().badge.text.startsWith('BLOCKED')).toBe(outcome === 'BLOCKED');
+    await user.wait(4_000);
+    expect(user.frame().badge.text).toContain(outcome);
+  });
+
   test('a value that the dead proposer never got has lost to a quorum', async () => {
     const user = await afterFaults('run3', ['kill p0']);
     await user.type('p', ...'milk', 'enter', 'Z');
