@@ -64,7 +64,8 @@ type Moment = { readonly cluster: ClusterView; readonly elapsedMs: number };
 
 /** The messages of these types that will arrive, whatever has become of their senders and links since they left. */
 export function onTheirWay(types: readonly Message['type'][], { cluster, elapsedMs }: Moment): readonly SentVote[] {
-  return [...(cluster.activity?.flights() ?? [])].flatMap((flight) => {
+  const { activity } = cluster;
+  return [...(activity?.flights() ?? []), ...(activity?.outlastingFlights() ?? [])].flatMap((flight) => {
     const { key, to, message } = flight;
     const range = types.includes(message.type) ? decreeRangeOf(message) : null;
     const ballot = 'proposal' in message ? message.proposal.ballot : ballotOf(message);

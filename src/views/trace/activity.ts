@@ -99,6 +99,10 @@ export class Activity {
     return this.wire.flights.values();
   }
 
+  outlastingFlights(): readonly Flight[] {
+    return this.wire.outlastingFlights();
+  }
+
   progressOf(node: NodeId): NodeProgress {
     return this.progress.get(node) ?? noProgress;
   }

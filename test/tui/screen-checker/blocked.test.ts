@@ -141,6 +141,24 @@ describe('with accepts on their way', () => {
     expect(user.frame().badge.text).toContain(outcome);
   });
 
+  test.each([
+    [['delay 60s of accepted'], ['kill acceptors', 'restart learners'], false],
+    [['delay 60s of accepted'], ['kill acceptors', 'wipe learners'], true],
+    [['delay 60s of accepted'], ['kill acceptors', 'restart learners', 'kill learners'], true],
+    [['delay 60s of accept', 'burst 100% leave 1% of accept'], ['restart a1 a2'], true],
+    [['delay 1s of accept'], ['kill a1 a2', 3_000, 'restart a1 a2'], true],
+  ])('under %j and after %j, BLOCKED is %s', async (rules, faults, isBlocked) => {
+    const user = await open('run3', 1);
+    await user.wait(5_000);
+    for (const rule of rules) await command(user, rule);
+    await user.type('p', ...'tea', 'enter');
+    await user.wait(50);
+    for (const fault of ['kill p0', ...faults])
+      await (typeof fault === 'number' ? user.wait(fault) : command(user, fault));
+    await user.wait(500);
+    expect(user.frame().badge.text.startsWith('BLOCKED')).toBe(isBlocked);
+  });
+
   test('a value that the dead proposer never got has lost to a quorum', async () => {
     const user = await afterFaults('run3', ['kill p0']);
     await user.type('p', ...'milk', 'enter', 'Z');
