@@ -1,10 +1,11 @@
 /**
- * The messages whose receiver has died. A real one ends with the process, but a running simulation keeps it until it is
- * due, so a new process may still get it. The trace does not say whether it was due earlier.
+ * The accepts and votes whose receiver has died. A real one ends with the process, but a running simulation keeps it
+ * until it is due, so a new process may still get it. The trace does not say whether it was due earlier.
  */
 import { keepNewest } from '../../collections/update.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { usesMulticast } from '../../paxos/configuration.js';
+import type { Message } from '../../paxos/message.js';
 import { isSimulatedRun } from '../../schema/run-origin.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import type { Flight } from './flights.js';
@@ -12,6 +13,13 @@ import { forkInto } from './fork.js';
 import { fateOfSent } from './message-fate.js';
 
 const strandedFlightsMax = 1_000;
+const keptTypes: readonly Message['type'][] = [
+  'accept',
+  'slot-accept',
+  'accepted',
+  'slot-accepted',
+  'broadcast-accepted',
+];
 
 export class StrandedFlights {
   private readonly flights = new Map<string, Flight>();
@@ -32,10 +40,14 @@ export class StrandedFlights {
 
   /** Takes a flight after each change. */
   note(text: string, flight: Flight): void {
-    if (!this.isSimulated) return;
+    if (!this.isSimulated || !keptTypes.includes(flight.message.type)) return;
     if (flight.fate.end !== 'no receiver') this.flights.delete(text);
     else this.flights.set(text, { ...flight, fate: fateOfSent(false), sinceMs: flight.sentAtMs });
     keepNewest(this.flights, strandedFlightsMax);
+  }
+
+  delete(text: string): void {
+    this.flights.delete(text);
   }
 
   fold(record: TraceRecord, exitedNodes: ReadonlySet<NodeId>): void {

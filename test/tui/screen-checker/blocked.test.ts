@@ -159,6 +159,37 @@ describe('with accepts on their way', () => {
     expect(user.frame().badge.text.startsWith('BLOCKED')).toBe(isBlocked);
   });
 
+  test('an accept that outlasts a restart stops counting when it is lost, however many were lost before', async () => {
+    const user = await open('run3', 1);
+    await user.wait(5_000);
+    await command(user, 'delay 60s of accept');
+    await user.type('p', ...'tea', 'enter');
+    await user.wait(50);
+    for (const fault of ['kill p0', 'restart a1 a2', 'loss 100% of query']) await command(user, fault);
+    await user.wait(40_000);
+    expect(user.frame().badge.text).not.toContain('BLOCKED');
+    await user.type('Z');
+    await command(user, 'cut p0');
+    await user.type('Z');
+    await user.wait(500);
+    expect(user.frame().badge.text).toContain('BLOCKED');
+  });
+
+  test('an accept outlasts a long downtime, however much else is sent to its receiver', async () => {
+    const user = await open('multicast', 1);
+    await user.wait(5_000);
+    await command(user, 'delay 60s of accept');
+    await user.type('p', ...'tea', 'enter');
+    await user.wait(50);
+    await command(user, 'kill p1 p2 a1 a2');
+    await user.wait(50_000);
+    await command(user, 'restart a1 a2');
+    await user.wait(500);
+    expect(user.frame().badge.text).not.toContain('BLOCKED');
+    await user.wait(12_000);
+    expect(user.frame().badge.text).toContain('LEARNED 201 of 201');
+  });
+
   test('a value that the dead proposer never got has lost to a quorum', async () => {
     const user = await afterFaults('run3', ['kill p0']);
     await user.type('p', ...'milk', 'enter', 'Z');
