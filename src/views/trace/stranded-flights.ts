@@ -8,9 +8,8 @@ import { usesMulticast } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
 import { isSimulatedRun } from '../../schema/run-origin.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import type { Flight } from './flights.js';
 import { forkInto } from './fork.js';
-import { fateOfSent } from './message-fate.js';
+import { fateOfSent, type MessageFate } from './message-fate.js';
 
 const strandedFlightsMax = 1_000;
 const keptTypes: readonly Message['type'][] = [
@@ -21,7 +20,15 @@ const keptTypes: readonly Message['type'][] = [
   'broadcast-accepted',
 ];
 
-export class StrandedFlights {
+type Strandable = {
+  readonly to: NodeId;
+  readonly message: Message;
+  readonly sentAtMs: number;
+  readonly sinceMs: number;
+  readonly fate: MessageFate;
+};
+
+export class StrandedFlights<Flight extends Strandable> {
   private readonly flights = new Map<string, Flight>();
   private readonly disks = new Map<NodeId, string>();
   private isSimulated = false;
@@ -29,8 +36,8 @@ export class StrandedFlights {
   private namesDisk = false;
   private isPaused = false;
 
-  fork(): StrandedFlights {
-    return forkInto(new StrandedFlights(), this);
+  fork(): StrandedFlights<Flight> {
+    return forkInto(new StrandedFlights<Flight>(), this);
   }
 
   /** Returns them as if their receivers had never died. */
