@@ -294,7 +294,7 @@ async function reportFilter(): Promise<void> {
   const terminal = openTerminal(root, args, { cols: 120, rows: 36 });
   await terminal.answerTo('', 'LEADER');
   terminal.press('b');
-  for (let events = 0; events < longRunEvents; ) {
+  for (let events = 0; events < longRunEvents;) {
     await sleep(settleMs);
     await terminal.answerTo('s', '(E: go to');
     events = Number(/event \d+ of (\d+)/.exec(terminal.screen())?.[1] ?? 0);

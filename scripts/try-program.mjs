@@ -118,7 +118,7 @@ async function leavesNothing() {
   program.kill('SIGKILL');
   program.stdout.resume();
   assert(before.length === 10, `expected nine workers and a folder before the kill, found: ${before.join(', ')}`);
-  for (const since = Date.now(); leftovers(records).length > 0 && Date.now() - since < limitMs; ) await delay(100);
+  for (const since = Date.now(); leftovers(records).length > 0 && Date.now() - since < limitMs;) await delay(100);
   assert.deepEqual(leftovers(records), []);
 }
 

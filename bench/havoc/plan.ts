@@ -23,7 +23,7 @@ export type Counts = { readonly kills: number; readonly partitions: number; read
 export function drawPlan(counts: Counts, replicas: number, seed: number): readonly Disturbance[] {
   const random = seededRandom(seed);
   const plan: Disturbance[] = [];
-  for (let left = counts.kills; left > 0; ) {
+  for (let left = counts.kills; left > 0;) {
     const kill = drawKill(random, replicas, left);
     left -= kill.targets.length;
     plan.push(kill);

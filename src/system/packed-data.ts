@@ -44,7 +44,7 @@ export class PackedFile {
         this.#file = openUnlinkedFile();
         unreachableFiles.register(this, this.#file, this);
       }
-      for (let written = 0; written < bytes.length; ) {
+      for (let written = 0; written < bytes.length;) {
         written += writeSync(this.#file, bytes, written, bytes.length - written, this.length + written);
       }
     } catch {
@@ -58,7 +58,7 @@ export class PackedFile {
   #rangeReader<Data>(begin: number, length: number): () => Data {
     return () => {
       const found = Buffer.allocUnsafe(length);
-      for (let read = 0; read < length; ) {
+      for (let read = 0; read < length;) {
         const more = this.#file === null ? 0 : readSync(this.#file, found, read, length - read, begin + read);
         if (more === 0) throw new Error('a temporary file of paxos-tui was truncated');
         read += more;

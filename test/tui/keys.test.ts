@@ -149,7 +149,7 @@ describe('a sequence that a slow link splits', () => {
     const reader = createKeyReader(() => holdMs);
     return chunks.flatMap((chunk) => {
       const presses = [...reader.read(chunk)];
-      for (let leftMs = gapMs; reader.flushAfterMs !== null && reader.flushAfterMs <= leftMs; ) {
+      for (let leftMs = gapMs; reader.flushAfterMs !== null && reader.flushAfterMs <= leftMs;) {
         leftMs -= reader.flushAfterMs;
         presses.push(...reader.flush());
       }

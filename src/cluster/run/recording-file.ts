@@ -134,7 +134,7 @@ export class RecordingFile {
       return `it has reached its limit of ${formatThousands(this.#limits.records + 1)} records`;
     if (!this.#hasRoomFor(bytes.length)) return this.#fail(this.#limits.leavesRoomForNodes ? reservedText : fullText);
     try {
-      for (let from = 0; from < bytes.length; ) from += writeSync(file, bytes, from);
+      for (let from = 0; from < bytes.length;) from += writeSync(file, bytes, from);
     } catch (error) {
       ftruncateSync(file, this.writtenBytes); // Remove the incomplete last record.
       return this.#fail((error as NodeJS.ErrnoException).code === 'ENOSPC' ? fullText : writeErrorReason(error));

@@ -204,7 +204,7 @@ export class DependencyGraph {
           });
           if (end === -1) continue;
           const path: Dependency[] = [];
-          for (let at = end; path.length < length; ) {
+          for (let at = end; path.length < length;) {
             const [before, edge] = reachedBy[at] as readonly [number, Dependency];
             path.unshift(edge);
             at = before;

@@ -83,14 +83,14 @@ export class Shrinker {
     if (killsOf(best).length > 1) await removeKills(killsOf(best));
     // A request goes together with all messages that it caused. Removing only some of them rarely keeps the bug.
     const requests = shorterLists(requestsOf(best));
-    for (let next = requests.next(); next.done !== true; ) {
+    for (let next = requests.next(); next.done !== true;) {
       const kept = new Set(next.value);
       const isRemoved = await remove(({ request }) => request !== undefined && !kept.has(request));
       next = requests.next(isRemoved ? requestsOf(best) : null);
     }
     for (const kill of killsOf(best)) if (killsOf(best).includes(kill)) await removeKills([kill]);
     const steps = shorterLists(best.played);
-    for (let next = steps.next(); next.done !== true; )
+    for (let next = steps.next(); next.done !== true;)
       next = steps.next((await replaceBy(next.value)) ? best.played : null);
     return best;
   }

@@ -265,7 +265,7 @@ export class HostedRun {
   async #withLoadAdjustedTimeout<Result>(ms: number, result: Promise<Result>): Promise<Result | 'late'> {
     let isSettled = false;
     const late = async (): Promise<'late'> => {
-      for (const untilMs = this.loadAdjustedTimeMs() + ms; !isSettled && this.loadAdjustedTimeMs() < untilMs; )
+      for (const untilMs = this.loadAdjustedTimeMs() + ms; !isSettled && this.loadAdjustedTimeMs() < untilMs;)
         await this.sleep(pollIntervalMs);
       return 'late';
     };

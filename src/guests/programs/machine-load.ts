@@ -167,7 +167,7 @@ function ownProcessesIn(entries: readonly ProcessEntry[], sessions: Set<number>)
   const isOwn = new Set([...own].map(({ pid }) => pid));
   // Add all descendants to `own`. Two passes over `entries` are usually enough, since most parents are listed before
   // their children.
-  for (let before = -1; before < own.size; ) {
+  for (let before = -1; before < own.size;) {
     before = own.size;
     for (const entry of entries) {
       if (!isOwn.has(entry.parentPid)) continue;

@@ -40,7 +40,7 @@ const continuationByte = (point: number, shift: number): number => 0x80 | ((poin
 export function textOfBytes(bytes: Bytes): Text {
   if (!/[\x80-\xff]/.test(bytes)) return bytes as string;
   let text = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const read = characterAt(bytes, at);
     text += read === null ? bytes.charAt(at) : String.fromCodePoint(read.point);
     at += read?.length ?? 1;

@@ -27,7 +27,7 @@ const sameTypeMarksMax = 3;
 
 function abbreviateMarks(marks: readonly Mark[]): readonly Mark[] {
   const brief: Mark[] = [];
-  for (let at = 0; at < marks.length; ) {
+  for (let at = 0; at < marks.length;) {
     const type = marks[at]?.type;
     let end = at + 1;
     while (marks[end]?.type === type) end++;

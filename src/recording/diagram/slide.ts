@@ -124,7 +124,7 @@ function rowElements(rows: readonly SlideRow[], nodeX: NodeX): readonly string[]
       nodeX,
       colours.quiet,
     );
-    for (free -= gap.height; free < 0 && drawn.length > 1; ) free += drawn.shift()?.height ?? 0;
+    for (free -= gap.height; free < 0 && drawn.length > 1;) free += drawn.shift()?.height ?? 0;
     drawn.unshift(gap);
   }
   const rowGap = Math.min(rowGapMax, Math.max(0, free) / (drawn.length + 1));

@@ -181,7 +181,7 @@ export class RisingBounds<Step> {
   /** Takes the steps again that lead to the find. */
   stepsTo({ from, to }: Find): readonly Step[] {
     const trail = [to];
-    for (let state = from; state !== null; ) {
+    for (let state = from; state !== null;) {
       trail.push(state);
       const parent = this.#visited.parentOf(state[0], state[1]);
       state = parent?.[0] === state[0] && parent[1] === state[1] ? null : parent;
@@ -198,8 +198,7 @@ export class RisingBounds<Step> {
         found.push({ state: next.slice(), layer });
         steps.push(this.space.stepsTaken());
       };
-      if (at === null)
-        for (let index = 0; found.length === 0 && this.space.start(index, lookIn(this.#first)); ) index++;
+      if (at === null) for (let index = 0; found.length === 0 && this.space.start(index, lookIn(this.#first));) index++;
       else
         for (const [index, layer] of [at.layer, ...at.layer.above].entries())
           if (layer) this.space.expand(at.state, index + noResource, lookIn(layer));

@@ -122,7 +122,7 @@ function lowestViolation(answers: readonly ShardResult[]): ViolatingStep | null 
  */
 async function findTrailTo(shards: readonly SendShardTask[], last: Fingerprint): Promise<readonly Fingerprint[]> {
   const trail = [last];
-  for (let state = last; ; ) {
+  for (let state = last; ;) {
     const answers = await Promise.all(shards.map((ask) => ask({ type: 'parent', state })));
     const parent = answers.find((answer) => answer.parent !== null)?.parent ?? null;
     if (parent === null)

@@ -31,7 +31,7 @@ export function minimiseScript(first: PlayedScript, runner: ScriptRunner, shrink
   search.dropUnrelatedCommands();
   search.dropFaults();
   search.dropCommands();
-  for (let before = -1; before !== search.size && !search.isExhausted; ) {
+  for (let before = -1; before !== search.size && !search.isExhausted;) {
     before = search.size;
     search.setRequestReceivers();
     search.dropNodes();
@@ -113,7 +113,7 @@ class ScriptSearch {
 
   dropCommands(): void {
     const search = shorterLists(this.bestScript.script.commands);
-    for (let next = search.next(); next.done !== true && !this.isExhausted; )
+    for (let next = search.next(); next.done !== true && !this.isExhausted;)
       next = search.next(this.#tryCommands(next.value) ? this.bestScript.script.commands : null);
   }
 
@@ -147,7 +147,7 @@ class ScriptSearch {
   }
 
   dropNodes(): void {
-    for (let isSmaller = true; isSmaller && !this.isExhausted; ) isSmaller = this.#trySmallerCluster();
+    for (let isSmaller = true; isSmaller && !this.isExhausted;) isSmaller = this.#trySmallerCluster();
   }
 
   /**
@@ -155,7 +155,7 @@ class ScriptSearch {
    * unnecessary after the reordering.
    */
   makeReadable(): void {
-    for (let before = -1; before !== this.size && !this.isExhausted; ) {
+    for (let before = -1; before !== this.size && !this.isExhausted;) {
       before = this.size;
       this.#arrange();
       this.dropCommands();

@@ -69,7 +69,7 @@ export class WorldPause {
     this.#cause = null;
     if (cause !== null) this.pause(cause);
     if (!this.isPaused) return;
-    for (let isWriting = true; isWriting; ) {
+    for (let isWriting = true; isWriting;) {
       const syncs = this.heap.take((due) => due.type === 'sync');
       for (const due of syncs) if (due.type === 'sync') completeSync(this.nodes, due.node, due.incarnation);
       isWriting = syncs.length > 0;

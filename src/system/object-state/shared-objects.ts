@@ -16,7 +16,7 @@ export function sharedObjectsOf(roots: readonly unknown[], functionsMax = 1_000)
   // ../outside-readings.ts puts a proxy in front of `Date`.
   shared.add(Date.prototype);
   let functionsLeft = functionsMax;
-  for (let reached = roots; reached.length > 0 && shared.size < objectsMax; ) {
+  for (let reached = roots; reached.length > 0 && shared.size < objectsMax;) {
     const fresh = [...new Set(reached)].filter((each) => !shared.has(each));
     for (const each of fresh) if (isObject(each) || typeof each === 'symbol') shared.add(each);
     const objects = fresh.filter(isObject).filter((each) => !types.isProxy(each));

@@ -69,7 +69,7 @@ export class StateWriter {
     let text = this.#reference(root, 'this', 'field');
     const parts = this.#parts;
     // One question to the inspector serves all the parts that are known by then.
-    for (let done = 0; done < parts.length; ) {
+    for (let done = 0; done < parts.length;) {
       if (parts.length > partsMax) return { unreadable: `over ${partsMax.toLocaleString('en')} objects` };
       const round = parts.slice(done);
       done = parts.length;

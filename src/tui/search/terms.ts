@@ -19,7 +19,7 @@ export function termsIn(words: readonly string[]): readonly string[] {
   const stems = words.map(stemOf);
   const meanings = meaningsByStems();
   const terms: string[] = [];
-  for (let place = 0; place < words.length; ) {
+  for (let place = 0; place < words.length;) {
     const phraseOf = (length: number): string => stems.slice(place, place + length).join(' ');
     const length = [3, 2].find((each) => place + each <= words.length && meanings.has(phraseOf(each))) ?? 1;
     const phrase = phraseOf(length);

@@ -58,7 +58,7 @@ async function* searchBackwards<Item>(
 ): AsyncGenerator<readonly Item[]> {
   const { timeline } = look;
   const { first } = timeline;
-  for (let end = event; end >= first; ) {
+  for (let end = event; end >= first;) {
     const begin = timeline.checkpointEventBefore(end);
     const found: Item[] = [];
     const isWhole = await processInSlices(look, tell(begin, end), (items) => {

@@ -205,7 +205,7 @@ function randomRun(random: Random, count: number): readonly TraceRecord[] {
     const node = `A${random.between(1, count)}`;
     play(`restart ${node}`);
     play(`propose ${node} value=${'wxyz'.charAt(random.between(0, 3))} round=${round}`);
-    for (let left = random.between(0, 3); world.inFlight.length > left; ) {
+    for (let left = random.between(0, 3); world.inFlight.length > left;) {
       const datagram = world.inFlight[random.between(0, world.inFlight.length - 1)];
       if (datagram === undefined) break;
       const lossPercents: { readonly [type: string]: number } = { prepare: 15, promise: 5, accept: acceptLossPercent };

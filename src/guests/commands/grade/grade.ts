@@ -302,7 +302,7 @@ export async function runWithRetries({
   waitForIdle,
 }: RetryOptions): Promise<Attempt | null> {
   let last: Attempt | null = null;
-  for (let count = 0, repeats = 0; ; ) {
+  for (let count = 0, repeats = 0; ;) {
     const next = await runAttempt(count);
     if (next === null) return last;
     last = next.attempt;
@@ -326,7 +326,7 @@ const idleWaitMaxMs = 30_000;
  * Waits until the machine is idle. Returns false if it stays busy for half a minute, or if `shouldStop` returns true.
  */
 async function waitForIdleMachine(shouldStop: () => boolean): Promise<boolean> {
-  for (const sinceMs = performance.now(); !shouldStop() && performance.now() - sinceMs < idleWaitMaxMs; ) {
+  for (const sinceMs = performance.now(); !shouldStop() && performance.now() - sinceMs < idleWaitMaxMs;) {
     if ((await measureOtherLoad()).busyMs === 0) return !shouldStop();
   }
   return false;

@@ -464,7 +464,7 @@ class Interpreter {
     const shell = this.#shell;
     const changes = (): number => this.#changeCount + this.#programs.effectCount();
     const { loopCount } = shell;
-    for (let status = sure(true); ; ) {
+    for (let status = sure(true); ;) {
       const before = changes();
       shell.loopCount = 0;
       const { holds, isSure } = isGoingOn();

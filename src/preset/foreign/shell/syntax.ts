@@ -408,7 +408,7 @@ class Parser {
   #sum(): Word {
     const pieces: WordPiece[] = [];
     const opened: number = this.#lineNumber;
-    for (let open = 0; ; ) {
+    for (let open = 0; ;) {
       for (const piece of this.#nested(() => this.#pieces(/[()]/, true))) pieces.push(piece);
       if (open === 0 && this.#take(/\)\)/y) !== null) return pieces;
       const bracket = this.#take(/[()]/y);

@@ -41,7 +41,7 @@ export function dumpAcceptorState(acceptor: Acceptor): StateDump {
       ...(promisedProposerDisk === null ? {} : { to: promisedProposerDisk }),
     });
   }
-  for (let slot = 0 as Slot; slot < endSlot; ) {
+  for (let slot = 0 as Slot; slot < endSlot;) {
     const range = slotRangeFrom(slots, slot);
     if (range.length > 0) recovered.push(persistRecordForRange(slot, range));
     slot = slotPlus(slot, Math.max(1, range.length));

@@ -28,7 +28,7 @@ export function* explainWrongAnswer(model: GuardedModel, history: readonly Timed
   model.allowWork(Math.min(triesMax, triesPerEventMax * history.length));
   const wrongId = history.at(-1)?.id;
   let kept = history;
-  for (let before = Number.POSITIVE_INFINITY; whole !== null && kept.length < before && model.hasWorkLeft; ) {
+  for (let before = Number.POSITIVE_INFINITY; whole !== null && kept.length < before && model.hasWorkLeft;) {
     before = kept.length;
     const others = kept.filter(({ type, id }) => type === 'call' && id !== wrongId).map(({ id }) => id);
     for (const ids of groupsOf(others)) {

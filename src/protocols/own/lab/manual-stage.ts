@@ -183,7 +183,7 @@ export class ManualStage implements Stage {
   *fireTimers(node: NodeId, untilSent: boolean): Generator<void, void> {
     const timers = this.#timersOf(node);
     const sentBefore = this.sent.length;
-    for (let left = untilSent ? silentTimersMax : 1; left > 0 && this.sent.length === sentBefore; ) {
+    for (let left = untilSent ? silentTimersMax : 1; left > 0 && this.sent.length === sentBefore;) {
       const [next] = timers;
       if (next === undefined || next.afterMs > firedAfterMsMax) return;
       timers.shift();

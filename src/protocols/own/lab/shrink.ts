@@ -87,7 +87,7 @@ export function* shrinkFaults(
   }
   if (!progress.mayGoOn()) return failing;
   if (!(yield* keepsFailure(failing.faults))) return unrepeated;
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const fewer of withOneFaultLess(run.faults)) {
       isSmaller = progress.mayGoOn() && (yield* keepsFailure(fewer));
@@ -154,9 +154,9 @@ export function* shrinkSteps(
     (yield* isKeptUntil(isStall ? lastFaultMs : Number.POSITIVE_INFINITY)) ||
     (isStall && changedMs > lastFaultMs && (yield* isKeptUntil(changedMs)));
   if (!keepsOrder && !(isStall && (yield* isKeptUntil(lastFaultMs)))) return null;
-  for (let isShorter = true; isShorter; ) {
+  for (let isShorter = true; isShorter;) {
     const lists = shorterLists(best.moves);
-    for (let next = lists.next(); next.done !== true && progress.mayGoOn(); )
+    for (let next = lists.next(); next.done !== true && progress.mayGoOn();)
       next = lists.next((yield* keepsViolation(next.value)) ? best.moves : null);
     isShorter = false;
     for (const fewer of withoutRelatedMoves(best.moves)) {

@@ -66,7 +66,7 @@ describe('a new leader', () => {
       const stand = new ReplicaStand(one);
       const own = stand.lead(Array.from({ length: 16 }, (_, at) => pvalue(at, 0, put(at + 1, text))));
       const counts: number[] = [];
-      for (let first = 0; stand.of('propose').length > 0; ) {
+      for (let first = 0; stand.of('propose').length > 0;) {
         const count = stand.of('propose').length;
         counts.push(count);
         stand.vote(two, own, first, count);

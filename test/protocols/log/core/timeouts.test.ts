@@ -25,7 +25,7 @@ const accept = proposal(rival, 0, [put(1)]);
 /** Fires the catch-up timer, by which a replica tells the time. Returns when it asked for decisions. */
 function pass(stand: ReplicaStand, ms: number): number[] {
   const askedAtMs: number[] = [];
-  for (let passedMs = 0; passedMs < ms; ) {
+  for (let passedMs = 0; passedMs < ms;) {
     const next = stand.expire('catch-up').of('set-timer').at(-1) ?? expect.unreachable();
     if (stand.sent('catch-up').length > 0) askedAtMs.push(passedMs);
     passedMs += (next.minMs + next.maxMs) / 2;

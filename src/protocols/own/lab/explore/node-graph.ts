@@ -216,7 +216,7 @@ export class NodeGraph {
           'An invariant must change nothing, and nodes must share no object that they change',
       );
     const way: Reaction[] = [];
-    for (let next: Reaction | undefined = first; next?.fault === null && way.length < auditStepsMax; ) {
+    for (let next: Reaction | undefined = first; next?.fault === null && way.length < auditStepsMax;) {
       way.push(next);
       const choices: readonly Reaction[] = next.target.reactions;
       next = choices[random.between(0, Math.max(0, choices.length - 1))];
