@@ -61,7 +61,7 @@ function filesOutsideSuite(): string[] {
 /** Only what hangs takes so long: an exhaustive search may need most of an hour on a busy machine. */
 const limitMs = isLong ? 3_600_000 : 600_000;
 const rounds = process.env.PAXOS_TUI_FUZZ_TURN === undefined ? {} : { runner: 'test/fuzz/round-runner.ts' };
-const common = { testTimeout: limitMs, hookTimeout: limitMs, experimental: { fsModuleCache: true }, ...rounds };
+const common = { testTimeout: limitMs, hookTimeout: limitMs, ...rounds };
 const setupFiles = ['test/few-descriptors.ts', 'test/seed-properties.ts', 'test/long-tests.ts'];
 const tagged = {
   ...common,

@@ -8,7 +8,7 @@ export async function digestOfCore() {
     entryPoints: ['src/protocols/machines.ts'],
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     minify: true,
     legalComments: 'none',

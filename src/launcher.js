@@ -22,7 +22,7 @@ async function launch() {
     process.setSourceMapsEnabled(true);
     env.NODE_OPTIONS = `${env.NODE_OPTIONS ?? ''} --enable-source-maps`;
   }
-  module.enableCompileCache?.();
+  module.enableCompileCache();
   await import('./program.js');
 }
 

@@ -174,13 +174,13 @@ test('a package made by any npm command brings no other package along', () => {
 
 test.each([
   ['18.20.4', 'scripts/start.mjs'],
-  ['20.18.3', 'scripts/ready.mjs'],
-  ['21.7.3', 'scripts/prepare.mjs'],
-  ['22.11.0', mainPath],
+  ['20.19.0', 'scripts/ready.mjs'],
+  ['24.11.0', 'scripts/prepare.mjs'],
+  ['25.9.0', mainPath],
 ])('Node %s gets one sentence, before any work', async (version, file) => {
   write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
   const options = { cwd: clone, reject: false, lines: true, env: { npm_command: 'install' } } as const;
-  const { exitCode, stderr } = await execa(process.execPath, ['--require', './old.cjs', file], options);
+  const { exitCode, stderr } = await execa(process.execPath, ['--require', path.join(clone, 'old.cjs'), file], options);
   expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: [expect.stringContaining(`found ${version};`)] });
 });
 

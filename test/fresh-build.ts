@@ -17,7 +17,7 @@ declare module 'vitest' {
 export const freshBuild: Plugin = {
   name: 'fresh-build',
   // It transforms nothing, so its project can use the modules that the pure tests have compiled.
-  api: { vitest: { experimental: { ignoreFsModuleCache: true } } },
+  api: { vitest: { ignoreFsModuleCache: true } },
   configureVitest({ vitest, project }) {
     // Unlike a reporter in the configuration, this one is not replaced by --reporter.
     vitest.config.reporters.push({

@@ -1,5 +1,5 @@
 /** Seeds the property tests and, under the fuzzer, the programs that tests start. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isFuzzing, testSeed } from './seeds.js';
 
 fc.configureGlobal({

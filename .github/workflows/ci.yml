@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ["20", "lts/*"]
+        node: ["26", "latest"]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -34,7 +34,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
           package-manager-cache: false
       # The first version is published by hand, before its tag is pushed.
       - run: |
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
           package-manager-cache: false
       - run: npm run build:web -- site/index.html
       - uses: actions/upload-pages-artifact@v5
@@ -74,14 +74,14 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run
   windows:
     strategy:
       fail-fast: false
       matrix:
-        node: ["20", "lts/*"]
+        node: ["26", "latest"]
     runs-on: windows-latest
     timeout-minutes: 30
     steps:
@@ -102,7 +102,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - run: npm run test:long
       # The fuzzer leaves out the tests that only pass a seed on to the programs that they start.
@@ -125,5 +125,5 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
       - run: npm run fuzz -- --minutes 330 ${{ matrix.only }}

@@ -103,7 +103,7 @@ const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^option '(.*)' argument missing$/, '$1: this option needs a value'],
   [/^required option '(.*)' not specified$/, '$1 is missing'],
   [
-    /^too many arguments(?: for '.*')?\. Expected (\d+) arguments? but got (\d+)$/,
+    /^too many arguments(?: for '.*')?\. Expected (\d+) arguments? but got (\d+): .*$/s,
     'too many arguments: expected $1, found $2',
   ],
   [/^missing required argument '(.*)'$/, 'missing argument: $1'],

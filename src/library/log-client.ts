@@ -36,10 +36,7 @@ export async function startLogClient(
   const { logSettings, ports, multiHostSettings } = cluster;
   /** What was proposed while the app is only a guess; null once it is known. */
   let unconfirmed: { readonly operation: string; readonly requestId: string }[] | null = [];
-  let resolveApp: (app: AppName) => void = () => {};
-  const app = new Promise<AppName>((resolve) => {
-    resolveApp = resolve;
-  });
+  const { promise: app, resolve: resolveApp } = Promise.withResolvers<AppName>();
   const start = (appName: AppName) =>
     startStandaloneNode({
       ...clientNodeOptions({ ...cluster, logSettings: { ...logSettings, app: appName } }),

@@ -3,8 +3,8 @@ import { type StatsFs, statfsSync } from 'node:fs';
 
 export const reservedBytes = 512 * 2 ** 20;
 
-/** Blocks are counted in `frsize`, which older versions of Node.js lack. `bsize` mostly equals it, but not on virtiofs. */
-type BlockCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize'> & { readonly frsize?: number };
+/** Blocks are counted in `frsize`. `bsize` mostly equals it, but not on virtiofs. */
+type BlockCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize' | 'frsize'>;
 
 /** Infinity if the file system has no size, like ramfs, or does not tell it. */
 export function freeBytesAt(path: string, statfs: (path: string) => BlockCounts = statfsSync): number {

@@ -8,12 +8,8 @@ type Start<Child> =
 
 /** `start` calls `spawn`, or `execa` with `reject: false`. */
 export function tryStart<Child extends Pick<ChildProcess, 'pid'>>(start: () => Child): Start<Child> {
-  let onError: (error: unknown) => void = () => {};
-  const failure = new Promise((resolve) => {
-    onError = resolve;
-  });
-  // Without a free file descriptor, execa throws before it listens to the process, whose error would then end the
-  // whole program. This channel hands us the process earlier.
+  const { promise: failure, resolve: onError } = Promise.withResolvers<unknown>();
+  // An error that nothing listens to would end the whole program. This channel hands us the process, whoever makes it.
   const listen = (created: unknown): void => void (created as { process: ChildProcess }).process.on('error', onError);
   subscribe('child_process', listen);
   try {

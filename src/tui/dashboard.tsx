@@ -54,6 +54,7 @@ export async function showDashboard(options: DashboardOptions): Promise<number> 
       exitOnCtrlC: false,
       patchConsole: false,
       isScreenReaderEnabled: false,
+      interactive: true, // With the variable CI set, Ink would end with an empty frame.
     },
   );
   const removeListeners = listenToTerminal({

@@ -1,5 +1,5 @@
 /** The causal order of records, and the verdict when records are reordered, lost in a kill, or missing. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { send } from '../../src/paxos/effect.js';
 import { CausalOrder } from '../../src/checker/verdict/causal.js';
@@ -63,7 +63,7 @@ function eventful(): TraceScript {
 describe('order', () => {
   test("every interleaving of the nodes' records gives the same verdict, for correct and broken runs", {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     const good = eventful();
     const bad = eventful();
     const chosen = bad.records.at(-1) as StepRecord;
@@ -71,8 +71,8 @@ describe('order', () => {
     const names = (verdict: Verdict) => verdict.violations.map(({ property }) => property).sort();
     const expected = names(verdictOf(bad.records));
     expect(expected).toContain('agreement');
-    fc.assert(
-      fc.property(fc.infiniteStream(fc.nat()), (choices) => {
+    await fc.assert(
+      fc.property(fc.iterator(fc.nat()), (choices) => {
         const choose = (max: number): number => (choices.next().value ?? 0) % (max + 1);
         expect(verdictOf(interleave(good.records, choose))).toMatchObject({ state: 'holds', pending: 0 });
         expect(names(verdictOf(interleave(bad.records, choose)))).toEqual(expected);
@@ -180,11 +180,11 @@ describe('lost reports', () => {
     expect(verdictOf([...without(script, asked, ...ofP0), asked])).toMatchObject({ state: 'holds', unknown: [] });
   });
 
-  test('losing any number of last records of killed nodes causes no violation', () => {
+  test('losing any number of last records of killed nodes causes no violation', async () => {
     const script = eventful();
     for (const node of [p0, a3, l5]) script.exits(node);
-    fc.assert(
-      fc.property(fc.infiniteStream(fc.nat()), fc.array(fc.nat(9), { minLength: 7 }), (choices, lost) => {
+    await fc.assert(
+      fc.property(fc.iterator(fc.nat()), fc.array(fc.nat(9), { minLength: 7 }), (choices, lost) => {
         const choose = (max: number): number => (choices.next().value ?? 0) % (max + 1);
         const cut = loseTails(script.records, (node) => lost[node] ?? 0);
         expect(verdictOf(interleave(cut, choose))).toMatchObject({ violations: [], pending: 0 });
@@ -205,9 +205,9 @@ describe('gaps', () => {
     });
   });
 
-  test('missing records never turn a correct run into a violation', () => {
+  test('missing records never turn a correct run into a violation', async () => {
     const script = TraceScript.decided();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: script.records.length - 1 })), (lost) => {
         const left = script.records.filter((_, index) => !lost.includes(index));
         expect(verdictOf(left).violations).toEqual([]);

@@ -5,7 +5,7 @@ import { lacks } from '../needs.js';
 import { isLong } from '../seeds.js';
 
 /** Each stands for the newest release whose version begins like this. */
-const all = ['20.19', '20', '22.12', '22', '24', '*'];
+const all = ['26.1', '*'];
 const named = process.env.PAXOS_TUI_NODE_RELEASES?.split(' ') ?? [];
 
 /** The releases to test. Outside `test:long`, these are only those in PAXOS_TUI_NODE_RELEASES. */

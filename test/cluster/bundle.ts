@@ -20,7 +20,7 @@ export function createBundler(): (entry: string) => Promise<string> {
       bundle: true,
       platform: 'node',
       format: 'esm',
-      target: 'node20',
+      target: 'node26',
       banner: { js: banner },
       outfile,
       logLevel: 'error',

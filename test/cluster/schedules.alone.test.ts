@@ -167,7 +167,7 @@ class Schedule {
     expectAtMost('the feed', feed.pendingRecordCount, bounds.pendingRecordsMax + bounds.merge.batchRecords + 30);
   }
 
-  #spawn(): Sender {
+  #spawn() {
     const sender: Sender = new Sender({
       machine: this.machine,
       bounds: this.bounds.link,
@@ -188,7 +188,7 @@ class Schedule {
       };
     };
     this.senders.push(sender);
-    return sender;
+    return { pid: sender.pid, kill: (signal: string) => sender.kill(signal), nodeChildProcess: sender };
   }
 
   #stall(): void {

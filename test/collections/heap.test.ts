@@ -1,11 +1,11 @@
 /** The simulator's priority queue of timed events. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createHeap } from '../../src/collections/heap.js';
 
 describe('the heap', () => {
-  test('pops items by time, and items with the same time in the order in which they were pushed', () => {
-    fc.assert(
+  test('pops items by time, and items with the same time in the order in which they were pushed', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20)), (times) => {
         const heap = createHeap<number>();
         times.forEach((atMs, index) => {
@@ -19,8 +19,8 @@ describe('the heap', () => {
     );
   });
 
-  test('always pops the earliest item when pushes and pops alternate', () => {
-    fc.assert(
+  test('always pops the earliest item when pushes and pops alternate', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(20)), { maxLength: 200 }), (actions) => {
         const heap = createHeap<null>();
         const waiting: number[] = [];

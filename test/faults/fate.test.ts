@@ -1,5 +1,5 @@
 /** The fate of a message: whether fault rules and partitions lose, duplicate, delay or reorder it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { MessageType } from '../../src/paxos/message.js';
@@ -30,7 +30,7 @@ const isLost = (delaysMs: readonly number[]): boolean => delaysMs.length === 0;
 const isDuplicated = (delaysMs: readonly number[]): boolean => delaysMs.length === 2;
 
 describe('fate', () => {
-  test('the same seed, message and receiver always have the same fate', () => {
+  test('the same seed, message and receiver always have the same fate', async () => {
     const node = fc.nat(20).map(nodeId);
     const ratio = fc.integer({ min: 0, max: 100 }).map((percent) => percent / 100);
     const rule = fc.record({ lossRatio: ratio, duplicateRatio: ratio, delayMaxMs: fc.nat(100) });
@@ -38,7 +38,7 @@ describe('fate', () => {
       rule.map((some): FaultRule => ({ ...noFault, ...some })),
       { maxLength: 3 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), rules, node, node, fc.nat(), (seed, some, from, to, step) => {
         const message = { key: { from, incarnation: 1, step, part: 0 }, to, type: 'accept' } as const;
         expect(drawDeliveryDelays({ seed, rules: some, groups: [] }, paces.slow, message)).toEqual(

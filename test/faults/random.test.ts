@@ -1,5 +1,5 @@
 /** The seeded random number generator, and the hash function for numbers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hashNumbers, seededRandom } from '../../src/faults/random.js';
 
@@ -21,8 +21,8 @@ describe('seeded random numbers', () => {
     expect(first(1).filter((number) => other.has(number)).length).toBeLessThan(3);
   });
 
-  test('between() returns an integer within its inclusive bounds', () => {
-    fc.assert(
+  test('between() returns an integer within its inclusive bounds', async () => {
+    await fc.assert(
       fc.property(uint32, fc.integer({ min: -1000, max: 1000 }), fc.nat(1000), (seed, min, width) => {
         const drawn = seededRandom(seed).between(min, min + width);
         expect(Number.isInteger(drawn) && drawn >= min && drawn <= min + width).toBe(true);

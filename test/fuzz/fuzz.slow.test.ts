@@ -22,7 +22,7 @@ const fuzz = (words: string) => shell(`node scripts/fuzz.mjs --jobs 1 ${words}`)
 function writeTests(name: string, body: string): void {
   const head = [
     "import { appendFileSync, readFileSync } from 'node:fs';",
-    "import fc from 'fast-check';",
+    "import * as fc from 'fast-check';",
     "import { beforeAll, describe, expect, test } from 'vitest';",
     "import { testSeed, testSeeds } from './seeds.js';",
   ];
@@ -37,7 +37,7 @@ test('each round has new seeds, and repeats only the tests that read them', asyn
     test('plain', () => note('plain', 1));
     test('shared', () => note('shared', shared[0]));
     test.each(testSeeds(1))('named %i', (seed) => note('named', seed));
-    test('property', () => note('property', fc.check(fc.property(fc.nat(), () => true)).seed));
+    test('property', async () => note('property', (await fc.check(fc.property(fc.nat(), () => true))).seed));
     describe('hook', () => {
       let seed;
       beforeAll(() => { seed = testSeed(); });

@@ -3,7 +3,7 @@
  * rounds share a process, since loading the program takes longer than most rounds. A test without seeds runs only once.
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { type RunnerTask, type RunnerTestCase, TestRunner, type WorkerGlobalState } from 'vitest';
+import { type RunnerTask, type RunnerTestCase, type RunnerTestFile, TestRunner, type WorkerGlobalState } from 'vitest';
 import type { Turn } from '../../scripts/fuzz-turn.mjs';
 import { seedReadCount } from '../seeds.js';
 
@@ -64,8 +64,9 @@ export default class RoundRunner extends TestRunner {
     save(test.result?.state === 'fail' ? { hasFailed: true, test: name } : { test: null });
   }
 
-  override onAfterRunFiles([file]: readonly RunnerTask[] = []): void {
-    super.onAfterRunFiles();
+  override onAfterRunFiles(ranFiles: RunnerTestFile[]): void {
+    super.onAfterRunFiles(ranFiles);
+    const [file] = ranFiles;
     save({});
     const hasNoSeededTest = turn.passedCount === 0 && turn.visitedCount >= this.#tests.length;
     if (turn.hasFailed || file?.result?.state === 'fail' || hasNoSeededTest || isTimeUp()) return;

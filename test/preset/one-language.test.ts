@@ -1,5 +1,5 @@
 /** A fault means the same at the `:` prompt and in a preset, and what was typed can be saved and read again. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type NetworkFaults, singleEffectRules } from '../../src/faults/grammar/fault.js';
 import { faultsAfter, isNetworkChange } from '../../src/faults/grammar/network-change.js';
@@ -58,8 +58,10 @@ const networkCommands = [
 ];
 const withRule = { ...decrees, rules: [{ loss: '10%', delay: '5ms' }] };
 
-test('any commands about the network leave the same faults at the prompt and in a preset', { tags: 'slow' }, () => {
-  fc.assert(
+test('any commands about the network leave the same faults at the prompt and in a preset', {
+  tags: 'slow',
+}, async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...networkCommands), { maxLength: 6 }), (commands) => {
       const typed = networkFaultSettings(typeAll(presetWith(withRule), commands).facts);
       const planned = networkAtEnd(presetWith({ ...withRule, faults: timed(commands) }));
@@ -69,9 +71,9 @@ test('any commands about the network leave the same faults at the prompt and in 
   );
 });
 
-test('whatever was typed or undone is saved as faults that lead to the same network', { tags: 'slow' }, () => {
+test('whatever was typed or undone is saved as faults that lead to the same network', { tags: 'slow' }, async () => {
   const command = fc.oneof(fc.constantFrom(...networkCommands), fc.constant('undo'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 10 }), (commands) => {
       const preset = presetWith(withRule);
       const run = typeAll(preset, commands);

@@ -1,5 +1,5 @@
 /** When a script starts and kills which process, and which of its lines get a warning. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRunScript } from '../../src/preset/foreign/run-script.js';
 
@@ -90,9 +90,9 @@ test.each(cases)('%s', (script, events, warnedLines = []) => {
   }).toEqual({ events, warnedLines, mistakes: [] });
 });
 
-test('any text is read to its end, and a problem names one of its lines', { tags: 'slow' }, () => {
+test('any text is read to its end, and a problem names one of its lines', { tags: 'slow' }, async () => {
   const parts = cases.flatMap(([script]) => script.split(/(\W)/));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 40, size: 'max' }), (words) => {
       const text = words.join('');
       const { warnings, mistakes } = read(text);

@@ -1,5 +1,5 @@
 /** Random messages and records of every type, for property tests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Decree, decreeNumber, type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { PersistRecord, NonCheckpointRecord } from '../../src/paxos/effect.js';
 import type { Message, PaxosMessageType } from '../../src/paxos/message.js';

@@ -1,5 +1,5 @@
 /** Encoding and decoding of datagrams: round trips, size limits, and malformed input. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { Message } from '../../src/paxos/message.js';
@@ -45,8 +45,8 @@ function withByte(bytes: Uint8Array, at: number, byte: number): Uint8Array {
 }
 
 describe('round trips', () => {
-  test.each(messageTypes)('a %s is read as it was written', (type) => {
-    fc.assert(
+  test.each(messageTypes)('a %s is read as it was written', async (type) => {
+    await fc.assert(
       fc.property(anyHeader, messageOf(type), (anyOne, message) => {
         const bytes = encodeDatagram(anyOne, message);
         expect(decodeHeader(bytes)).toEqual({ ok: true, header: { ...anyOne, type } });
@@ -75,7 +75,7 @@ describe('round trips', () => {
   });
 });
 
-test('a reused writer produces the same bytes as encodeDatagram(), and never overwrites an earlier datagram', () => {
+test('a reused writer gives the same bytes as encodeDatagram(), and never overwrites an earlier datagram', async () => {
   const sends = fc.array(
     fc.record({
       to: fc.nat(2).map(nodeId),
@@ -85,7 +85,7 @@ test('a reused writer produces the same bytes as encodeDatagram(), and never ove
       again: fc.nat(2),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyHeader, sends, (sender, all) => {
       const write = createDatagramWriter(sender);
       let before: Message | null = null;
@@ -182,8 +182,8 @@ describe('encoding throws for', () => {
 });
 
 describe('decoding never throws', () => {
-  test('random bytes are refused, never thrown', () => {
-    fc.assert(
+  test('random bytes are refused, never thrown', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(decodeHeader(bytes).ok).toBe(false);
         decodeMessage(bytes);
@@ -191,8 +191,8 @@ describe('decoding never throws', () => {
     );
   });
 
-  test('a datagram with any byte changed is read or refused, never thrown', () => {
-    fc.assert(
+  test('a datagram with any byte changed is read or refused, never thrown', async () => {
+    await fc.assert(
       fc.property(anyHeader, anyMessage, fc.nat(), fc.nat(255), (anyOne, message, place, byte) => {
         const bytes = encodeDatagram(anyOne, message);
         const changed = withByte(bytes, place % bytes.length, byte);
@@ -202,8 +202,8 @@ describe('decoding never throws', () => {
     );
   });
 
-  test('every proper prefix of a datagram is refused as truncated', () => {
-    fc.assert(
+  test('every proper prefix of a datagram is refused as truncated', async () => {
+    await fc.assert(
       fc.property(anyHeader, anyMessage, (anyOne, message) => {
         const bytes = encodeDatagram(anyOne, message);
         for (let length = 0; length < bytes.length; length++) {
@@ -216,8 +216,8 @@ describe('decoding never throws', () => {
     );
   });
 
-  test('trailing bytes are refused', () => {
-    fc.assert(
+  test('trailing bytes are refused', async () => {
+    await fc.assert(
       fc.property(anyHeader, anyMessage, (anyOne, message) => {
         const bytes = encodeDatagram(anyOne, message);
         const longer = new Uint8Array(bytes.length + 1);

@@ -1,21 +1,21 @@
 /** Encoding and decoding of disk records: round trips and malformed input. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import { decodeDiskRecord, encodeDiskRecord } from '../../src/schema/wire/disk-records.js';
 import { anyPersist } from './arbitraries.js';
 
 describe('persist records', () => {
-  test('a record is read as it was written', () => {
-    fc.assert(
+  test('a record is read as it was written', async () => {
+    await fc.assert(
       fc.property(anyPersist, (record) => {
         expect(decodeDiskRecord(encodeDiskRecord(record))).toEqual({ ok: true, record });
       }),
     );
   });
 
-  test('a truncated record is refused, and so is a record with a trailing byte', () => {
-    fc.assert(
+  test('a truncated record is refused, and so is a record with a trailing byte', async () => {
+    await fc.assert(
       fc.property(anyPersist, (record) => {
         const bytes = encodeDiskRecord(record);
         for (let length = 0; length < bytes.length; length++) {
@@ -32,8 +32,8 @@ describe('persist records', () => {
     );
   });
 
-  test('random bytes never throw', () => {
-    fc.assert(
+  test('random bytes never throw', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         decodeDiskRecord(bytes);
       }),

@@ -3,7 +3,7 @@
  * check if and only if the schema accepts it and returns it unchanged.
  */
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
@@ -105,7 +105,7 @@ test('a changed record passes the fast check exactly if the schema returns it un
     .chain((record) =>
       fc.record({ record: fc.constant(record), place: fc.constantFrom(...placesIn(record)), change: anyChange }),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(anyRecord, ({ record, place, change }) => {
       const value = changed(record, place, change);
       const parsed = v.safeParse(traceRecordSchema, value);

@@ -1,5 +1,5 @@
 /** The parser of trace records: valid records survive a round trip, and invalid ones are refused with a reason. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
@@ -87,8 +87,8 @@ describe('records of a replicated log', () => {
   const envelope = { node: nodeId(1), incarnation: 1, sequence: 0, atMs: 1.5 };
   const read = (record: TraceRecord) => parseTraceRecord(JSON.parse(recordingLine(record)));
 
-  test('every type of message survives a round trip', () => {
-    fc.assert(
+  test('every type of message survives a round trip', async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         const from = nodeId(2);
         const input = { type: 'message', from, message, disk: '00000000000000ab' } as const;
@@ -98,8 +98,8 @@ describe('records of a replicated log', () => {
     );
   });
 
-  test('every type of disk record survives a round trip', () => {
-    fc.assert(
+  test('every type of disk record survives a round trip', async () => {
+    await fc.assert(
       fc.property(anyPersist, (persisted) => {
         const effects = [{ type: 'persist', record: persisted }] as const;
         const input = { type: 'load', workload: null } as const;

@@ -1,5 +1,5 @@
 /** Text files in the encodings that users' machines write. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeText, decodeUserText, undecodableLineIn } from '../../src/system/user-text.js';
 
@@ -28,7 +28,7 @@ test.each([
   expect(undecodableLineIn(decodeText(bytes), /^[#b]/)).toBeNull();
 });
 
-test('a text is well-formed exactly if a strict decoder accepts its bytes', () => {
+test('a text is well-formed exactly if a strict decoder accepts its bytes', async () => {
   const pieces = [[0xef, 0xbf, 0xbd], [0xef, 0xbf], [0xbd], [0xfd], [0xff], [0xc2], [0xd8], [0xdc], [0x61]];
   const marks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] };
   const body = fc.array(fc.constantFrom(...pieces), { maxLength: 6 });
@@ -39,7 +39,7 @@ test('a text is well-formed exactly if a strict decoder accepts its bytes', () =
     if (decoded.isWellFormed()) expect(decodeStrictly()).toBe(decoded);
     else expect(decodeStrictly).toThrow();
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test.each([

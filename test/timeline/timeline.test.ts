@@ -1,5 +1,5 @@
 /** Going back in a run. The state at any event must equal the state recomputed from the start. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { createMachine } from '../../src/protocols/machines.js';
@@ -109,8 +109,8 @@ beforeAll(async () => {
 });
 
 describe('the state after an event', () => {
-  test('equals a fresh computation, in any order of jumps', { tags: 'slow' }, () => {
-    fc.assert(
+  test('equals a fresh computation, in any order of jumps', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10_000 }),
         fc.integer({ min: 1, max: 300 }),
@@ -197,9 +197,9 @@ describe('memory limits', () => {
     },
   );
 
-  test('packed records answer like a plain list, wherever the oldest are dropped', () => {
+  test('packed records answer like a plain list, wherever the oldest are dropped', async () => {
     const records = swarm(9).slice(0, 300);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(records.length - 1), fc.nat(), (pageEvents, dropped, at) => {
         const kept = new MemoryRecords(pack, pageEvents);
         for (const record of records) kept.add(record);

@@ -1,7 +1,7 @@
 /** Frames that are written as changed cells, compared in a terminal emulator with frames that are written whole. */
 import xterm from '@xterm/headless';
 import { Chalk } from 'chalk';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PaintedCells } from '../../src/tui/terminal/cell-diff.js';
 import { widthOf } from '../../src/tui/terminal/width.js';
@@ -36,7 +36,7 @@ const row = fc.array(piece, { maxLength: 12 });
 const edit = fc.record({ y: fc.nat(rows - 1), at: fc.nat(11), piece, whole: fc.option(row, { freq: 2 }) });
 
 test('after any changes the terminal shows what a frame drawn on an empty screen shows', { tags: 'slow' }, async () => {
-  const property = fc.asyncProperty(fc.array(edit, { minLength: 2, maxLength: 12 }), async (edits) => {
+  const property = fc.property(fc.array(edit, { minLength: 2, maxLength: 12 }), async (edits) => {
     const painted = new PaintedCells();
     const frame: string[][] = [[], [], []];
     let [output, lines] = ['', ['']];

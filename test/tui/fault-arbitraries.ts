@@ -1,5 +1,5 @@
 /** Random faults of all kinds for a cluster of seven nodes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { messageTypes } from '../../src/schema/wire/messages.js';
 import { crashPoints } from '../../src/paxos/node-runner.js';

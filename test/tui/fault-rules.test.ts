@@ -1,5 +1,5 @@
 /** Network faults are converted to rules and back. Removing one fault leaves the others in place. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { noFault } from '../../src/faults/settings.js';
@@ -9,16 +9,16 @@ import type { LinkFault } from '../../src/faults/link-fault.js';
 
 const [p0, a3, a4] = [nodeId(0), nodeId(3), nodeId(4)];
 
-test('converting a fault to rules and back returns the same fault', () => {
-  fc.assert(
+test('converting a fault to rules and back returns the same fault', async () => {
+  await fc.assert(
     fc.property(linkFault, (fault) => {
       expect(faultsFromRules(withFault([], fault))).toEqual([fault]);
     }),
   );
 });
 
-test('removing a fault leaves a fault of another kind unchanged', () => {
-  fc.assert(
+test('removing a fault leaves a fault of another kind unchanged', async () => {
+  await fc.assert(
     fc.property(linkFault, linkFault, (one, other) => {
       fc.pre(one.effect.kind !== other.effect.kind);
       const both = withFault(withFault([], one), other);

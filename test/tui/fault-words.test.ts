@@ -1,5 +1,5 @@
 /** The grammar of faults. Every written fault can be parsed again, and each mistake has an error message. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/paxos/ballot.js';
 import type { AffectedLinks, FaultEffect, LinkFault } from '../../src/faults/link-fault.js';
@@ -9,8 +9,8 @@ import { replaceMessageNames } from '../../src/views/words/message-words.js';
 import { fault, names } from './fault-arbitraries.js';
 import { emptyHostedNode } from '../../src/views/cluster/plain-tracker.js';
 
-test('the command text of a fault parses to the same fault', () => {
-  fc.assert(
+test('the command text of a fault parses to the same fault', async () => {
+  await fc.assert(
     fc.property(fault, (known) => {
       expect(parseFault(faultCommandText(known, names), names, crashOf)).toEqual({ ok: true, value: known });
     }),
@@ -37,8 +37,8 @@ test.each(['log', 'broadcast'] as const)(
   },
 );
 
-test('different faults have different sentences', () => {
-  fc.assert(
+test('different faults have different sentences', async () => {
+  await fc.assert(
     fc.property(fault, fault, (one, other) => {
       const differs = faultCommandText(one, names) !== faultCommandText(other, names);
       expect(faultSentence(one, names, 'normal') !== faultSentence(other, names, 'normal')).toBe(differs);
@@ -46,10 +46,10 @@ test('different faults have different sentences', () => {
   );
 });
 
-test('parseFault never throws, and every error is a sentence', () => {
+test('parseFault never throws, and every error is a sentence', async () => {
   const verbs = fc.constantFrom('loss', 'burst', 'delay', 'cut', 'hold', 'partition', 'crash', 'lie', 'reorder', '');
   const word = fc.constantFrom('p0', 'a3', '->', '|', 'of', 'promise', '20%', 'all', 'leave', '2', 'torn', 'x', '-1');
-  fc.assert(
+  await fc.assert(
     fc.property(verbs, fc.array(word, { maxLength: 8 }), (verb, words) => {
       const read = parseFault([verb, ...words].join(' '), names, crashOf);
       if (!read.ok) expect(read.reason).toMatch(/^\S.*[.?]$/);

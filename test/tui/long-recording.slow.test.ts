@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { recordingLine } from '../../src/schema/released-names.js';
 import { decreeNumber } from '../../src/paxos/ballot.js';
@@ -84,13 +84,13 @@ beforeAll(async () => {
 describe.each(presets)('a recording of %s, in its file and in memory', (preset) => {
   const both = () => feeds.get(preset) ?? expect.fail('it was not folded');
 
-  test('after any event the whole screen is the same, with the log or the diagram', () => {
+  test('after any event the whole screen is the same, with the log or the diagram', async () => {
     const { held, shelved } = both();
     const { total } = held.timeline;
     expect(total).toBeGreaterThan(2_000);
     expect(shelved.timeline.total).toBe(total);
     const jumps = fc.array(fc.tuple(fc.integer({ min: 0, max: total }), fc.boolean()), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(jumps, (places) => {
         for (const [atEvent, isDiagram] of places) {
           const state = stateAt(120, 40, { atEvent });
@@ -108,10 +108,10 @@ describe.each(presets)('a recording of %s, in its file and in memory', (preset) 
     );
   });
 
-  test('milestones, times and records are the same', () => {
+  test('milestones, times and records are the same', async () => {
     const { held, shelved } = both();
     const { total } = held.timeline;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: total }), fc.double({ min: 0, max: 7_000, noNaN: true }), (event, atMs) => {
         for (const direction of [1, -1] as const) {
           expect(shelved.timeline.nextMilestone(event, direction)).toBe(held.timeline.nextMilestone(event, direction));

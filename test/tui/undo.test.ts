@@ -2,7 +2,7 @@
  * Injecting faults by command or by key: the requests that are sent, and the requests that undo them. Other users may
  * change the same cluster meanwhile.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../src/faults/settings.js';
 import { faultCommandText } from '../../src/faults/grammar/parse-fault.js';
@@ -53,8 +53,8 @@ test.each([
   expect(run.press('u').notice).toBe(`Undone: ${text}.`);
 });
 
-test('undoing any sequence of fault changes restores the initial faults', { tags: 'slow' }, () => {
-  fc.assert(
+test('undoing any sequence of fault changes restores the initial faults', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(fc.array(fault, { maxLength: 6 }), fc.array(fc.nat(10), { maxLength: 3 }), (faults, lifts) => {
       const run = new FaultyRun();
       run.fromElsewhere({ type: 'faults', rules: [{ ...noFault, from: p0, duplicateRatio: 0.5 }], groups: [] });

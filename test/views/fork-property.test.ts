@@ -2,7 +2,7 @@
  * A view can be forked (copied) at any event. The fork must behave like a view that processed all records itself, and
  * must not change the original. The test runs include all kinds of faults, and the release of held messages.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { BlockedReason } from '../../src/checker/blocked/blocked-reason.js';
 import { noFault } from '../../src/faults/settings.js';
@@ -180,8 +180,8 @@ beforeAll(async () => {
 });
 
 describe('a fork continues independently of its original', () => {
-  test.each(Object.entries(checks))('for %s', { tags: 'slow' }, (_, check) => {
-    fc.assert(
+  test.each(Object.entries(checks))('for %s', { tags: 'slow' }, async (_, check) => {
+    await fc.assert(
       fc.property(fc.constantFrom(...runs), fc.nat(), fc.boolean(), (records, place, isTelling) => {
         const telling = records.flatMap((record, index) => (tells(record) ? index + 1 : []));
         const at = isTelling ? telling[place % telling.length] : place % (records.length + 1);

@@ -2,7 +2,7 @@
  * Compares the learned values of a broadcast with the submitted ones, using the course's three checks. Each check has a
  * test in which it fails.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeInGroup } from '../../src/paxos/settings/groups.js';
 import { decreeNumber, type NodeId } from '../../src/paxos/ballot.js';
@@ -198,8 +198,8 @@ describe('the three checks', () => {
   });
 });
 
-test('a fork and its original continue independently', () => {
-  fc.assert(
+test('a fork and its original continue independently', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom('7', '9')), fc.array(fc.constantFrom('7', '9', '1')), (one, other) => {
       const run = new Run().submits('7', '7', '9').prints(l1, 0, '7');
       const fork = run.view.fork();

@@ -1,6 +1,6 @@
 /** The index that finds a message by its key, compared with a linear search. */
 // @module-tag slow
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/paxos/ballot.js';
 import type { MessageKey } from '../../src/paxos/node-runner.js';
@@ -9,7 +9,7 @@ import { MessageIndex } from '../../src/views/trace/message-index.js';
 
 type Sent = { readonly id: number; readonly key: MessageKey };
 
-test('the index finds the same message as a linear search, until the message is dropped', () => {
+test('the index finds the same message as a linear search, until the message is dropped', async () => {
   const step = fc.record({
     from: fc.integer({ min: 0, max: 2 }).map((node) => node as NodeId),
     incarnation: fc.integer({ min: 1, max: 2 }),
@@ -18,7 +18,7 @@ test('the index finds the same message as a linear search, until the message is 
     isToldTwice: fc.boolean(),
     forgotten: fc.integer({ min: 0, max: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const messages: Sent[] = [];
       const index = new MessageIndex<Sent>(messages);

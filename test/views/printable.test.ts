@@ -1,5 +1,5 @@
 /** printable() escapes control characters, so that untrusted text cannot control the terminal. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printable } from '../../src/views/words/printable.js';
 
@@ -20,11 +20,11 @@ test.each([
   expect(printable(text)).toBe(expected);
 });
 
-test('the output never contains a control character, for any input', () => {
+test('the output never contains a control character, for any input', async () => {
   const wild = fc.array(
     fc.oneof(fc.constantFrom('\u001b', '[', ']', '\u009b', '\u0007', '\u001b\\', '31m', 'P', '\n'), fc.string()),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(wild, (parts) => {
       const text = printable(parts.join(''));
       expect(text).not.toMatch(/[\u0000-\u001f\u007f-\u009f]/);

@@ -1,5 +1,5 @@
 /** The account of requests: what begins a request, what ends it, and what a late record changes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decreeNumber, type NodeId, nodeId } from '../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
@@ -241,7 +241,7 @@ test.each<[string, keyof typeof layouts, readonly TraceRecord[], readonly number
 
 repeatTest(['log', 'broadcast', 'decrees'] as const)(
   'the counts of %s keep their invariant in any order',
-  (protocol) => {
+  async (protocol) => {
     const moves = fc.array(
       fc.tuple(fc.nat(5), fc.nat(50), fc.nat(4), fc.constantFrom('a', 'b')).map(([kind, atMs, number, value]) => {
         const asks = protocol === 'decrees' ? submit(value) : invoke(number, value);
@@ -267,7 +267,7 @@ repeatTest(['log', 'broadcast', 'decrees'] as const)(
       expect(Math.min(own.answered, answered - own.answered)).toBeGreaterThanOrEqual(0);
       expect(account.oldestWaiting() === null).toBe(waiting === 0);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   },
 );
 
@@ -406,8 +406,8 @@ describe('percentiles', () => {
   const exactUs = (all: readonly number[], percent: number): number =>
     all.toSorted((a, b) => a - b)[Math.ceil((all.length * percent) / 100) - 1] ?? 0;
 
-  test('on the screen are the exact ones, rounded', () => {
-    fc.assert(
+  test('on the screen are the exact ones, rounded', async () => {
+    await fc.assert(
       fc.property(...samples, (all, percent) => {
         const waits = new WaitCounts();
         for (const us of all) waits.add(us / 1_000, 1);
@@ -416,8 +416,8 @@ describe('percentiles', () => {
     );
   });
 
-  test("of a run's cost are never below the exact value, and at most a bucket above it", () => {
-    fc.assert(
+  test("of a run's cost are never below the exact value, and at most a bucket above it", async () => {
+    await fc.assert(
       fc.property(...samples, (all, percent) => {
         const latencies = new LatencyHistogram(3);
         for (const us of all) latencies.record(us);

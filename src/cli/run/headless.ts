@@ -110,10 +110,7 @@ async function judgeCluster(
     return ms - overtimeMs;
   };
   let keptPath: string | null = null;
-  let settle: () => void = () => {};
-  const over = new Promise<void>((resolve) => {
-    settle = resolve;
-  });
+  const { promise: over, resolve: settle } = Promise.withResolvers<void>();
   let cancelLastWatch: (() => void) | null = null;
   const watchContext: { isCutShort: false; shutdownMs?: number } = { isCutShort: false };
   const watch = watchSession(cluster, options, watchContext, (watch) => {

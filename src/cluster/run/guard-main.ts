@@ -12,7 +12,7 @@ let folder: string | null = null;
 
 /**
  * The escape sequences that restore the terminal, as in guard.sh. They do not restore the console's input mode, which
- * Node.js 22.17 and 24.2 and later change in a way that PowerShell does not undo. docs/install.md names this limit.
+ * Node.js changes in a way that PowerShell does not undo. docs/install.md names this limit.
  */
 const leaveSequence =
   '\u001b[?2026l\u001b[?1000l\u001b[?1002l\u001b[?1003l\u001b[?1006l\u001b[?2004l\u001b[?7h\u001b[0m\u001b[?25h' +

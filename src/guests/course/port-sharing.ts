@@ -2,6 +2,6 @@
  * Options for sharing a port with a program's socket. The program may use SO_REUSEADDR or SO_REUSEPORT, and our socket
  * must match. So we set both where we can.
  *
- * Node.js supports `reusePort` only from 22.12, and not on macOS. The relay's `inheritedSockets` work around this gap.
+ * Node.js does not support `reusePort` on macOS. The relay's `inheritedSockets` work around this gap.
  */
 export const portSharingOptions = (platform: NodeJS.Platform) => ({ reuseAddr: true, reusePort: platform === 'linux' });

@@ -78,7 +78,7 @@ let untoldLossCount = 0;
 
 /**
  * Sockets that share a port with a program, as a map from the address to our file descriptor. A Perl script opens them
- * before we start (see relay.ts), since Node.js 20 cannot set SO_REUSEPORT.
+ * before we start (see relay.ts), since Node.js cannot set both options for sharing on every system.
  */
 const inheritedSockets = new Map(
   process.argv.slice(2).map((word): [string, number] => {

@@ -57,7 +57,7 @@ const networkSetupScript =
 /**
  * Perl script that opens the relay's sockets on the ports where the programs also listen, and then execs the relay. Two
  * sockets can share a port only if both set SO_REUSEADDR or both set SO_REUSEPORT, so the script sets both options. We
- * use Perl because Node.js cannot set SO_REUSEPORT before version 22.12.
+ * use Perl because Node.js can set both only on Linux.
  */
 const perlSocketScript = `
 use Socket; $^F = 255;
@@ -73,7 +73,7 @@ exec $node, $relay, @words;`;
 
 /**
  * Shell command that starts the relay: through `perlSocketScript` if Perl is installed, or else directly. Without Perl,
- * the relay's sockets may lack SO_REUSEPORT, and so fail to share a port with a user's program.
+ * the relay's sockets may lack one of the options, and so fail to share a port with a user's program.
  */
 const relayStartScript = 'if command -v perl >/dev/null 2>&1; then exec perl -e "$0" "$@"; else exec "$1" "$2"; fi';
 

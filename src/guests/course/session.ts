@@ -400,7 +400,7 @@ class CourseSession {
   async #writeValues(client: CourseNode, program: Program, values: readonly string[]): Promise<void> {
     const { valuesPerSecond } = this.plan;
     const sinceMs = this.#run.nowMs();
-    for (let at = 0; at < values.length && !program.hasExited && !this.#run.isClosed; ) {
+    for (let at = 0; at < values.length && !program.hasExited && !this.#run.isClosed;) {
       // The timer may have fired late, so we catch up by writing all values that are due by now.
       const due =
         valuesPerSecond === null
@@ -498,7 +498,7 @@ class CourseSession {
     const clock = (): number => (extendsTimeLimit ? this.#run.loadAdjustedTimeMs() : this.#run.readingMs());
     let untilMs = clock() + limitMs;
     let learned = 0;
-    for (let quietSinceMs: number | null = null; ; ) {
+    for (let quietSinceMs: number | null = null; ;) {
       await this.#run.sleep(pollIntervalMs);
       this.#runPlannedKills();
       const nowMs = clock();
@@ -559,7 +559,7 @@ class CourseSession {
       this.#run.note(
         'warning',
         `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on their port. ` +
-          'Sharing a port with your program needs either Perl or Node.js 22.12 or later; install one of them',
+          'Set SO_REUSEADDR and SO_REUSEPORT on the socket before your program binds it',
       );
     }
     if (event.type === 'overflow') {

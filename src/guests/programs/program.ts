@@ -240,7 +240,7 @@ export class Program {
 
   #runsPython(): boolean {
     const commands = [
-      this.#child?.spawnargs.join(' ') ?? '',
+      this.#child?.nodeChildProcess.spawnargs.join(' ') ?? '',
       ...processesWithMarker(this.#environmentMarker).map(({ commandLine }) => commandLine),
     ];
     return commands.some((words) => /(?:^|[/ ])python[\d.]*(?: |$)/i.test(words));
@@ -267,7 +267,7 @@ export class Program {
   async #waitForExit(child: Child): Promise<ProgramExit> {
     // execa's promise also waits for the output pipes to close, and a child of the program may keep them open.
     const exit = await new Promise<ProgramExit>((resolve) => {
-      child.once('exit', (code, signal) => resolve({ code, signal }));
+      child.nodeChildProcess.once('exit', (code, signal) => resolve({ code, signal }));
     });
     this.#readToEnd();
     if (this.#stopTimer !== null) clearTimeout(this.#stopTimer);

@@ -108,10 +108,7 @@ const queryTimeoutMs = 1_600;
 
 /** Asks the replicas whether the cluster already has a dashboard. Returns null if no answer comes in time. */
 async function findWatchingDashboard({ hosts, key }: ReplicaHosts, cluster: string): Promise<DashboardNotice | null> {
-  let hear: (notice: DashboardNotice | null) => void = () => {};
-  const heard = new Promise<DashboardNotice | null>((resolve) => {
-    hear = resolve;
-  });
+  const { promise: heard, resolve: hear } = Promise.withResolvers<DashboardNotice | null>();
   const socket = await openSealedSocket({
     key,
     hosts,

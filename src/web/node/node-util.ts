@@ -1,5 +1,7 @@
-/** The three functions of `node:util` that the dashboard uses. */
+/** What the dashboard and Ink use of `node:util`. */
 export { default as stripVTControlCharacters } from 'strip-ansi';
+
+export const types = { isNativeError: (value: unknown): boolean => value instanceof Error };
 
 /** No error of a page has a number. */
 export const getSystemErrorMap = (): ReadonlyMap<number, readonly [string, string]> => new Map();

@@ -20,7 +20,7 @@ const standIns = {
 /** What a package imports for features that the page does not use. Our own code cannot import these. */
 const unusedByPackage = {
   'ansi-escapes': ['os'],
-  commander: ['child_process'],
+  commander: ['child_process', 'fs'],
   ink: ['stream', 'signal-exit', 'terminal-size', 'patch-console', 'stack-utils', './devtools.js'],
   'restore-cursor': ['signal-exit'],
 };

@@ -30,12 +30,12 @@ test.each([
   },
 );
 
-test.each([{ bsize: mebibyte, frsize: 4096 }, { bsize: 4096 }, { bsize: 4096, frsize: 0 }])(
-  'a block of %j has 4096 bytes',
-  (sizes) => {
-    expect(freeBytesAt('', () => ({ blocks: 9, bavail: 1, ...sizes }))).toBe(4096);
-  },
-);
+test.each([
+  { bsize: mebibyte, frsize: 4096 },
+  { bsize: 4096, frsize: 0 },
+])('a block of %j has 4096 bytes', (sizes) => {
+  expect(freeBytesAt('', () => ({ blocks: 9, bavail: 1, ...sizes }))).toBe(4096);
+});
 
 test.each([
   [reservedBytes, true],

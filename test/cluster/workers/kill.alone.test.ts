@@ -42,7 +42,7 @@ function startWorker({ isWindows = false, unreadMs = 0 }) {
     if (signal === 'SIGKILL') die();
   };
   const child = Object.assign(new EventEmitter(), { pid: 1, stdio: [null, null, null, pipe], kill });
-  system.child = child;
+  system.child = { pid: child.pid, kill, nodeChildProcess: child };
   const { WorkerProcess } = isWindows ? onWindows : onPosix;
   const merge = new RecordMerge({ backpressure: new Backpressure(), bounds: mergeBounds, passOn: ignore });
   const options = { node: 0, incarnation: 1, crashes: [], configuration: { clients: [] } };

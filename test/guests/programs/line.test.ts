@@ -1,5 +1,5 @@
 /** Distinguishes messages from other lines that a hosted program prints. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseProgramLine } from '../../../src/guests/programs/line.js';
 
@@ -38,8 +38,8 @@ test.each([
   expect(parseProgramLine(line, isKnown)).toMatchObject(parsed);
 });
 
-test('no JSON is taken for other text', () => {
-  fc.assert(
+test('no JSON is taken for other text', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom('', ' ', '\t'), (value, space) => {
       const line = `${space}${JSON.stringify(value, null, space).replaceAll('\n', ' ')}${space}`;
       expect(parseProgramLine(line, isKnown)).not.toMatchObject({ problem: 'not JSON' });

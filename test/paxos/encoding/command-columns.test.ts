@@ -1,5 +1,5 @@
 /** `parseCommands` parses a batch into columns. They must contain the same commands that `commandsOf` returns. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, commandsOf, formatCommand, parseCommands } from '../../../src/paxos/encoding/command.js';
 
@@ -28,8 +28,8 @@ const text = fc.oneof(
   fc.constant(''),
 );
 
-test('parseCommands() agrees with commandsOf(), also for a text that it has parsed before', () => {
-  fc.assert(
+test('parseCommands() agrees with commandsOf(), also for a text that it has parsed before', async () => {
+  await fc.assert(
     fc.property(fc.array(text, { maxLength: 20 }), fc.nat(), (texts, first) => {
       for (const each of [...texts, '', ...texts.slice(first % 20)]) expect(commandsIn(each)).toEqual(commandsOf(each));
     }),

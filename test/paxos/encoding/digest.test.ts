@@ -1,5 +1,5 @@
 /** The digest and the cached properties of a text, compared with simple reference implementations. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   utf8Length,
@@ -35,8 +35,8 @@ describe.each([
     },
   ],
 ] as const)('a text that is %s', (_name, note) => {
-  test('has the right digest, ASCII check and UTF-8 length', () => {
-    fc.assert(
+  test('has the right digest, ASCII check and UTF-8 length', async () => {
+    await fc.assert(
       fc.property(text, (each) => {
         note(each);
         expect(digestOfText(each)).toBe(plainDigest(each));

@@ -1,10 +1,10 @@
 /** Values as bytes. Their conversion from and to UTF-8 matches the platform's own encoder. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOfText, textOfBytes } from '../../../src/paxos/encoding/value-bytes.js';
 
-test('the bytes of a text are its UTF-8', () => {
-  fc.assert(
+test('the bytes of a text are its UTF-8', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       expect(bytesOfText(text)).toBe(Buffer.from(text, 'utf8').toString('latin1'));
       expect(textOfBytes(bytesOfText(text))).toBe(text);
@@ -18,8 +18,8 @@ test('invalid UTF-8 is shown byte for byte, and the valid parts are decoded', ()
   expect(textOfBytes('\xc0\xaf')).toBe('\xc0\xaf');
 });
 
-test('any bytes can be shown, and valid UTF-8 is decoded as Node decodes it', () => {
-  fc.assert(
+test('any bytes can be shown, and valid UTF-8 is decoded as Node decodes it', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const shown = textOfBytes(Buffer.from(bytes).toString('latin1'));
       const decoded = Buffer.from(bytes).toString('utf8');

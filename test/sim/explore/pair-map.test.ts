@@ -1,11 +1,11 @@
 /** The explorer's hash map from pairs of integers to numbers, compared with a `Map`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createPairMap } from '../../../src/sim/explore/intern.js';
 
-test('get() returns the number that was added for a pair, and -1 for any other pair', () => {
+test('get() returns the number that was added for a pair, and -1 for any other pair', async () => {
   const anyPair = fc.tuple(fc.integer({ min: 0, max: 60 }), fc.integer({ min: 0, max: 2 ** 20 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyPair, { minLength: 1_000, maxLength: 2_000 }), (pairs) => {
       const map = createPairMap();
       const known = new Map<string, number>();

@@ -1,11 +1,11 @@
 /** The explorer's hash map with vectors of integers as keys, compared with a `Map`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createVectorMap } from '../../../src/sim/explore/intern.js';
 
-test('get() returns the value that was added for a vector, and undefined for any other vector', () => {
+test('get() returns the value that was added for a vector, and undefined for any other vector', async () => {
   const anyVector = fc.array(fc.integer({ min: -1, max: 12 }), { minLength: 3, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyVector, { minLength: 1_000, maxLength: 2_000 }), (vectors) => {
       const map = createVectorMap<string>(3);
       const known = new Map<string, string>();

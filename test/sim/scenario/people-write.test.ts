@@ -1,5 +1,5 @@
 /** Comments and commands of users stay in a scenario when its results are rewritten. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
@@ -36,7 +36,7 @@ const old = [
   'agreement is violated: x and y',
 ];
 
-test('a replay keeps all commands and comments, and a second replay changes nothing', { tags: 'slow' }, () => {
+test('a replay keeps all commands and comments, and a second replay changes nothing', { tags: 'slow' }, async () => {
   const entries = fc.array(fc.tuple(fc.constantFrom(...written), answers), { maxLength: 8 });
   const property = fc.property(entries, answers, (rest, first) => {
     const commands = [begin, ...rest.map(([line]) => line)];
@@ -53,7 +53,7 @@ test('a replay keeps all commands and comments, and a second replay changes noth
     expect(text.split('\n').filter((line) => (commands as string[]).includes(line))).toEqual(commands);
     expect(replay(text).text).toBe(text);
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 const whole = [begin, '----', 'p0 a1 a2 a3 l4 c5 are up and know their roles'];

@@ -1,5 +1,5 @@
 /** The line splitter, which turns the bytes of standard input into values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createLineSplitter } from '../../../src/standalone/commands/course/course.js';
 
@@ -24,8 +24,8 @@ describe('standard input is split into values', () => {
     expect(cutAll([Buffer.from(text)])).toEqual(values);
   });
 
-  test('for any bytes and any chunk boundaries', () => {
-    fc.assert(
+  test('for any bytes and any chunk boundaries', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.array(fc.nat(80)), (bytes, cuts) => {
         const whole = Buffer.from(bytes);
         const places = [0, ...cuts.map((cut) => Math.min(cut, whole.length)), whole.length].sort((a, b) => a - b);

@@ -1,6 +1,6 @@
 /** Values on the painted picture: whole where there is room, never alike if they differ, and marked in a conflict. */
 // @module-tag slow
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
@@ -22,7 +22,7 @@ test.each<[string, number, readonly string[], string]>([
   expect(distinctCut(text, room, [text, ...others])).toBe(cut);
 });
 
-test('different values never read the same, whatever room each has', () => {
+test('different values never read the same, whatever room each has', async () => {
   const value = fc.string({
     unit: fc.constantFrom('a', 'b', ' ', '1', '語'),
     minLength: 1,
@@ -30,7 +30,7 @@ test('different values never read the same, whatever room each has', () => {
     size: 'max',
   });
   const withRoom = fc.tuple(value, fc.integer({ min: 3, max: 12 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(withRoom, { selector: ([text]) => text, maxLength: 9 }), (values) => {
       const all = values.map(([text]) => text);
       const shown = values.map(([text, room]) => (widthOf(text) <= room ? text : distinctCut(text, room, all)));

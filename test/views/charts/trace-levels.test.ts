@@ -1,6 +1,6 @@
 /** The table of one simulated run at the trace levels `steps` and `decisions`. The bounds are in docs/limits.md. */
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPreset } from '../../../src/preset/load.js';
 import { createMachine } from '../../../src/protocols/machines.js';
@@ -137,7 +137,7 @@ const changes = fc.array(fc.tuple(fc.constantFrom(0, 0, 0, 0, 70, 190), fc.const
 });
 
 test.each(testSeeds(12))('each row agrees at both levels, or is flagged (seed %i)', slow, async (seed) => {
-  const [drawn = []] = fc.sample(changes, { seed, numRuns: 1, unbiased: true });
+  const [drawn = []] = await fc.sample(fc.noBias(changes), { seed, numRuns: 1 });
   const plan: Plan = [
     [250, 'load 1'],
     [1_000, 'load 2'],

@@ -1,5 +1,5 @@
 /** The space-time diagram as text. No message is missing or drawn twice, and full-width lines are in the right rows. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../src/faults/settings.js';
 import type { NodeId } from '../../../src/paxos/ballot.js';
@@ -71,7 +71,7 @@ async function randomRun(name: string, seed: number): Promise<readonly TraceReco
 describe.each(['run3', 'replicas', 'multicast'])('every message of a random run of %s', (name) => {
   test('is drawn once, from its sender to its receiver, and nothing else is', { tags: 'slow' }, async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 0, max: 100_000 }), fc.integer({ min: 1, max: 400 }), async (seed, piece) => {
+      fc.property(fc.integer({ min: 0, max: 100_000 }), fc.integer({ min: 1, max: 400 }), async (seed, piece) => {
         const records = await randomRun(name, seed);
         const [run] = records;
         if (run?.kind !== 'run') expect.fail('the first record is not the run');

@@ -65,10 +65,7 @@ export async function runAttempt(
   const crashes = new Set<string>();
   let keptPath: string | null = null;
   const watchContext = { isCutShort: false, isSilent: true };
-  let settle = (): void => {};
-  const isProven = new Promise<void>((resolve) => {
-    settle = resolve;
-  });
+  const { promise: isProven, resolve: settle } = Promise.withResolvers<void>();
   const watch = watchSession(cluster, silentRunOptions, watchContext, (now) => {
     const [first] = now.verdict().violations;
     if (first !== undefined && isConclusiveCause(first.property)) settle();

@@ -340,10 +340,7 @@ function reportProblem(name: string, reason: string): number {
  * before the node has started.
  */
 function watchForExit() {
-  let end: (code: number) => void = () => {};
-  const code = new Promise<number>((resolve) => {
-    end = resolve;
-  });
+  const { promise: code, resolve: end } = Promise.withResolvers<number>();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => end(exitCodes.success));
   if (ignoresHangUp(process.env)) process.on('SIGHUP', () => {});
   return { code, end: (given: number) => end(given) };

@@ -1,5 +1,5 @@
 /** Runs the course's checks on files with a deliberate mistake. The result names the faulty file and line. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type CourseCheckName,
@@ -256,10 +256,10 @@ describe('unusual files', () => {
   });
 });
 
-test('any single changed, added or removed line is found, and unchanged files pass', () => {
+test('any single changed, added or removed line is found, and unchanged files pass', async () => {
   const value = fc.integer({ min: 0, max: 20 }).map(String);
   const spoilt = fc.record({ at: fc.nat(), how: fc.constantFrom('change', 'add', 'leave out', 'nothing'), value });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 30 }), spoilt, (values, { at, how, value: other }) => {
       const index = at % values.length;
       const changed = {

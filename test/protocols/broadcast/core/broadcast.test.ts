@@ -1,5 +1,5 @@
 /** An atomic broadcast in virtual time. Every learner prints each submitted value once, and all in the same order. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { noFault } from '../../../../src/faults/settings.js';
 import type { NodeId } from '../../../../src/paxos/ballot.js';
@@ -69,10 +69,10 @@ describe('without faults', () => {
     ['short values fit in a frame', [], 1],
     ['the longest ASCII value fits in a frame', ['x'.repeat(1_100)], 1],
     ['550 Cyrillic letters need two fragments', [Buffer.from('ж'.repeat(550)).toString('latin1')], 2],
-  ])('on a real interface, %s', (_, values, fragments) => {
+  ])('on a real interface, %s', async (_, values, fragments) => {
     const cluster = startCluster({ values, count: 200, interface: '10.0.0.1', log: { batchMax: 1_000 } });
     runToLearned(cluster, both);
-    const [header = expect.unreachable()] = fc.sample(anyHeader, 1);
+    const [header = expect.unreachable()] = await fc.sample(anyHeader, { numRuns: 1 });
     const sizes = cluster.records
       .flatMap((record) => (record.kind === 'step' ? record.effects : []))
       .map((effect) => (effect.type === 'send' ? encodeDatagram(header, effect.message).length : 0));

@@ -1,5 +1,5 @@
 /** The model of the playground: a list of commands, and the state to which they lead. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Playground, PlayState } from '../../../../src/schema/playground.js';
 import { fiveFriends, playedFreely, playgroundOf } from '../../../sim/play/tables.js';
@@ -56,8 +56,8 @@ const runs = 20;
 describe('any sequence of commands', () => {
   test('can be undone and redone to any point, and the state equals that of playing only the kept commands', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(clusters, sequences, fc.nat(40), (cluster, numbers, back) => {
         const playground = playedFreely(cluster);
         playAtRandom(playground, numbers);
@@ -76,8 +76,8 @@ describe('any sequence of commands', () => {
     );
   });
 
-  test('violates no property, and is saved as a scenario that leads to the same state', { tags: 'slow' }, () => {
-    fc.assert(
+  test('violates no property, and is saved as a scenario that leads to the same state', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(clusters, sequences, (cluster, numbers) => {
         const playground = playedFreely(cluster);
         playAtRandom(playground, numbers);

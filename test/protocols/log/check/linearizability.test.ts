@@ -1,5 +1,5 @@
 /** The linearizability search for one key: example histories of a register, and a comparison with brute force. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type LinearizabilityResult,
@@ -98,9 +98,9 @@ function fitsSomeOrder(events: readonly HistoryEvent[]): boolean {
   return fits(register.initialState, operations);
 }
 
-test('agrees with trying every order, on small random histories', () => {
+test('agrees with trying every order, on small random histories', async () => {
   const step = fc.record({ client: fc.nat(2), write: fc.boolean(), value: fc.nat(2) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       const events: HistoryEvent[] = [];
       const open = new Map<number, { id: number; write: boolean }>();

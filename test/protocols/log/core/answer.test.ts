@@ -1,5 +1,5 @@
 /** The text formats of answers, commands and saved fields: round trips and invalid input. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { commandsOf, formatCommand, formatAnswer, answersOf } from '../../../../src/paxos/encoding/command.js';
 import { formatField, parseFields } from '../../../../src/paxos/encoding/base-36.js';
@@ -16,9 +16,9 @@ test('an answer is formatted as sequence number, length and result', () => {
 const text = fc.string({ unit: fc.constantFrom('0', 'a', ':', '.', ' ', 'é', '\ud83d') });
 const number = fc.integer({ min: 1, max: 0xffff_ffff });
 
-test('answers, commands and saved fields survive a round trip', () => {
+test('answers, commands and saved fields survive a round trip', async () => {
   const answers = fc.array(fc.record({ sequence: number, result: text }));
-  fc.assert(
+  await fc.assert(
     fc.property(answers, (some) => {
       expect(answersOf(some.map(({ sequence, result }) => formatAnswer(sequence, result)).join(''))).toEqual(some);
     }),
@@ -26,12 +26,12 @@ test('answers, commands and saved fields survive a round trip', () => {
   const command = fc
     .record({ session: number, sequence: number, acknowledgedUpTo: number, operation: text })
     .filter(({ sequence, acknowledgedUpTo }) => acknowledgedUpTo < sequence);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command), (some) => {
       expect(commandsOf(some.map(formatCommand).join(''))).toEqual(some);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (fields) => {
       expect(parseFields(fields.map(formatField).join(''))).toEqual(fields);
     }),
@@ -40,8 +40,8 @@ test('answers, commands and saved fields survive a round trip', () => {
 
 const garbage = fc.string({ unit: fc.constantFrom('0', '1', 'z', ':', '.', '-', '+', ' ', 'A', 'é') });
 
-test('answersOf() never throws, and the answers that it parses survive a round trip', () => {
-  fc.assert(
+test('answersOf() never throws, and the answers that it parses survive a round trip', async () => {
+  await fc.assert(
     fc.property(garbage, (text) => {
       const answers = answersOf(text);
       if (answers === null) return;

@@ -1,5 +1,5 @@
 /** The client of a replicated log, with scripted replicas: workloads, redirects, resends, failover and sessions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import { appNames } from '../../../../src/paxos/settings/app.js';
@@ -282,10 +282,10 @@ test('messages that are not for this session, or not for a client, change nothin
   expect(stand.resultsOf()).toEqual(['ok']);
 });
 
-test('under random message loss, each operation is executed once and its result is reported once', () => {
+test('under random message loss, each operation is executed once and its result is reported once', async () => {
   const losses = fc.array(fc.nat(400), { maxLength: 200 });
   const shape = fc.record({ outstanding: fc.integer({ min: 1, max: 40 }), readsPercent: fc.constantFrom(0, 30) });
-  fc.assert(
+  await fc.assert(
     fc.property(losses, shape, fc.constantFrom(1, 7, 1_000), (lost, some, batchMax) => {
       const isLost = (datagram: number): boolean => lost.includes(datagram);
       const stand = new ClientStand({

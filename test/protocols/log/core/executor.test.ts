@@ -2,7 +2,7 @@
  * The replicated state machine executes each command of a client session exactly once, even within batches and across a
  * save and load.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, formatCommand } from '../../../../src/paxos/encoding/command.js';
 import {
@@ -124,8 +124,8 @@ const log = fc
     });
   });
 
-test('each command is executed once, even if commands are duplicated and reordered', () => {
-  fc.assert(
+test('each command is executed once, even if commands are duplicated and reordered', async () => {
+  await fc.assert(
     fc.property(log, (commands) => {
       const executor = createExecutor('kv');
       const first = new Map<string, string>();
@@ -148,8 +148,8 @@ test('each command is executed once, even if commands are duplicated and reorder
   );
 });
 
-test('an executor that is saved and loaded at any point gives the same results, and a replay changes nothing', () => {
-  fc.assert(
+test('an executor saved and loaded at any point gives the same results, and a replay changes nothing', async () => {
+  await fc.assert(
     fc.property(log, fc.nat(60), (commands, cut) => {
       const executor = createExecutor('kv');
       run(executor, commands.slice(0, cut));
@@ -193,12 +193,12 @@ const operation = fc.constantFrom(
   ...['append a 12', 'members add 3', 'members', 'end-session', '', 'put a 1:2.3.4:5:x'],
 );
 
-test('a batch gives the same state and results as its commands executed one by one', () => {
+test('a batch gives the same state and results as its commands executed one by one', async () => {
   const commands = fc.array(fc.record({ session: fc.constantFrom(3, 9), ahead: fc.nat(2), operation }), {
     maxLength: 40,
   });
   const isLong = fc.boolean();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(commands, { maxLength: 4 }), isLong, (batches, hasFiller) => {
       const [together, alone] = [createExecutor('kv'), createExecutor('kv')];
       const next = new Map<number, number>();

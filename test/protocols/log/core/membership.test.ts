@@ -1,5 +1,5 @@
 /** Membership of a replicated log: the results of changes, when they take effect, member ids and quorum sizes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type NodeId, type Slot } from '../../../../src/paxos/ballot.js';
 import type { MemberConfiguration } from '../../../../src/paxos/members.js';
@@ -166,8 +166,8 @@ const operations = fc.array(
   { maxLength: 12 },
 );
 
-test('after any changes, quorums overlap, a member id has one disk, and replicas that compacted agree', () => {
-  fc.assert(
+test('after any changes, quorums overlap, a member id has one disk, and replicas that compacted agree', async () => {
+  await fc.assert(
     fc.property(operations, fc.integer({ min: 0, max: 12 }), (asked, forgetting) => {
       const membership = three();
       const forgetful = three();

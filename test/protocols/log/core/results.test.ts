@@ -1,12 +1,12 @@
 /** `ResultRing`, which stores the results of a client session by sequence number. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ResultRing } from '../../../../src/protocols/log/core/state-machine.js';
 
-test('ResultRing behaves like a Map for any sequence numbers', () => {
+test('ResultRing behaves like a Map for any sequence numbers', async () => {
   const sequence = fc.oneof(fc.integer({ min: 1, max: 40 }), fc.constantFrom(1_025, 65_537, 0x8000_0001, 0xffff_ffff));
   const act = fc.record({ does: fc.constantFrom('set', 'set', 'set', 'delete', 'get'), sequence, result: fc.string() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 200 }), (acts) => {
       const [ring, map] = [new ResultRing(), new Map<number, string>()];
       for (const { does, sequence: at, result } of acts) {

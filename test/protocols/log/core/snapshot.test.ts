@@ -1,5 +1,5 @@
 /** Snapshots: their content, their transfer in parts, and the slot below which the log may be compacted. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decreeNumber, nodeId, type Slot } from '../../../../src/paxos/ballot.js';
 import { compactableBelow, recordDurableSnapshot } from '../../../../src/protocols/log/core/snapshots/snapshots.js';
@@ -92,8 +92,8 @@ test('a snapshot arrives whole, in parts that each fit a datagram', () => {
   expect(transfer(from, { loses: () => false })).toEqual({ text: long('a'), turns: 9 });
 });
 
-test('under random message loss, a snapshot arrives complete or not at all', () => {
-  fc.assert(
+test('under random message loss, a snapshot arrives complete or not at all', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { minLength: 40, maxLength: 40 }), (lost) => {
       const from = createStoredSnapshots();
       addSnapshot(from, of(100, long('b')));

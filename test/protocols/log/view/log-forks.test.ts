@@ -2,7 +2,7 @@
  * Forks (copies) the views of a replicated log at any event. A fork must behave like a view that processed all records
  * itself, and must not change the original.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { nodeId } from '../../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
@@ -79,13 +79,13 @@ test.each([
   ['the node table', tableFold],
   ['slots', slotsFold],
   ['traffic', trafficFold],
-] as const)('a fork of %s continues independently of its original', { tags: 'slow' }, (_, fresh) => {
+] as const)('a fork of %s continues independently of its original', { tags: 'slow' }, async (_, fresh) => {
   const after = (records: readonly TraceRecord[]): Fold => {
     const fold = fresh();
     for (const record of records) fold.fold(record);
     return fold;
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...runs), fc.nat(), (records, place) => {
       const at = place % (records.length + 1);
       const origin = after(records.slice(0, at));

@@ -1,13 +1,13 @@
 /** Ranges of numbers, compared with a plain set of the same numbers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { addRange, containsRange, contiguousUpTo } from '../../../../src/protocols/slots/core/ranges.js';
 
 const numberMax = 24;
 const row = fc.tuple(fc.integer({ min: 1, max: numberMax }), fc.integer({ min: 0, max: 5 }));
 
-test('a set of ranges contains the same numbers as a Set, and merges adjacent ranges', () => {
-  fc.assert(
+test('a set of ranges contains the same numbers as a Set, and merges adjacent ranges', async () => {
+  await fc.assert(
     fc.property(fc.array(row, { maxLength: 12 }), (rows) => {
       const ranges: number[] = [];
       const plain = new Set<number>();

@@ -1,5 +1,5 @@
 /** The apps of a replicated log (kv, register, bank, chat): their results, their reads, and their saved state. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { appNames } from '../../../../../src/paxos/settings/app.js';
 import { bank, bankTotal, totalBalance } from '../../../../../src/protocols/log/core/apps/bank.js';
@@ -113,7 +113,7 @@ describe.each(appNames)('%s', (name) => {
     }
   });
 
-  test('no operation throws, and each answer is one line that fits a datagram', () => {
+  test('no operation throws, and each answer is one line that fits a datagram', async () => {
     const app = startApp(name, null);
     const letter = fc.constantFrom('x', ' ', '"', '\\', '\n', '\u0000', '\ud800', '\u2028', 'é');
     const words = [
@@ -132,7 +132,7 @@ describe.each(appNames)('%s', (name) => {
       '"',
     ];
     const word = fc.oneof(fc.constantFrom(...words), fc.string({ unit: letter }), fc.constant('w'.repeat(7_000)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 5 }), (some) => {
         const answer = app.execute(some.join(' ').slice(0, operationLengthMax));
         expect(answer.length).toBeLessThan(16_000);
@@ -162,11 +162,11 @@ const meanings = {
   cas: (present: string | undefined, value: string, next: string): string | null => (present === value ? next : null),
 };
 
-test('the key-value store behaves like a Map', () => {
+test('the key-value store behaves like a Map', async () => {
   const key = fc.constantFrom('a', 'b', 'a b', '"', '\\', '(none)', '');
   const value = fc.oneof(fc.string({ unit: 'grapheme-ascii' }), key);
   const operation = fc.record({ verb: fc.constantFrom('put', 'append', 'cas'), key, value, next: value });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), (operations) => {
       const app = startApp('kv', null);
       const table = new Map<string, string>();
@@ -181,7 +181,7 @@ test('the key-value store behaves like a Map', () => {
   );
 });
 
-test('no operations change the bank’s total balance or overdraw an account', () => {
+test('no operations change the bank’s total balance or overdraw an account', async () => {
   const account = fc.constantFrom('vault', 'ann', 'bob', 'eve');
   const amount = fc.constantFrom('1', '5', '1000', '999999999', '0', '-1', 'x');
   const operation = fc.oneof(
@@ -189,7 +189,7 @@ test('no operations change the bank’s total balance or overdraw an account', (
     fc.tuple(fc.constantFrom('deposit', 'withdraw'), account, amount).map((words) => words.join(' ')),
     fc.tuple(account, account, amount).map((words) => `transfer ${words.join(' ')}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), (operations) => {
       const accounts = bank.create();
       for (const text of operations) {
@@ -205,9 +205,9 @@ test('the bank refuses to load a state with the wrong total balance', () => {
   expect(() => bank.load('5:vault1:5')).toThrow('a saved bank holds 5 where 1000000000 was expected');
 });
 
-test('words survive a round trip through quoteWord() and parseWords()', () => {
+test('words survive a round trip through quoteWord() and parseWords()', async () => {
   const word = fc.option(fc.string({ unit: fc.constantFrom('x', ' ', '"', '\\', '(', 'é', '😀') }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word), (words) => {
       expect(parseWords(words.map(quoteWord).join(' '))).toEqual(words);
     }),
@@ -223,10 +223,10 @@ test('the length of a value is limited, so that it always fits in an answer', ()
   expect(app.execute('get a').length).toBe(2 * valueLengthMax + 2);
 });
 
-test('a put has the same effect on the fast path and on the general path, which a trailing space forces', () => {
+test('a put has the same effect on the fast path and on the general path, which a trailing space forces', async () => {
   const letters = fc.constantFrom('a', '(', '"', ' ', '\\', '\u0001', '\u007f', 'é', '(none)');
   const texts = fc.array(letters, { maxLength: 7 }).map((parts) => `put ${parts.join('')}`);
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (operation) => {
       const [plain, parted] = [startApp('kv', null), startApp('kv', null)];
       expect(plain.execute(operation)).toBe(parted.execute(`${operation} `));
