@@ -193,6 +193,12 @@ describe('without colours', () => {
     await terminal.until(/1 of 1 acceptor up/);
     expect(terminal.written()).toMatch(/\u001b\[0;38;5;\d+m/);
   });
+
+  test('a terminal that reports 16 colours gets the same palette', async () => {
+    const terminal = kept(openProgram(['run'], size, { FORCE_COLOR: '1' }));
+    await terminal.until(/1 of 1 acceptor up/);
+    expect(terminal.written()).toMatch(/\u001b\[0;38;5;\d+m/);
+  });
 });
 
 test('with --ascii the screen has only ASCII characters', async () => {

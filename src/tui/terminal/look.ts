@@ -18,6 +18,8 @@ const hasColours = chalk.level > 0;
 // With colours disabled, chalk also drops bold, dim and inverse. The selection would be invisible without these styles,
 // so we turn them back on.
 if (!hasColours && process.stdout.isTTY) chalk.level = 1;
+// Many terminals that report 16 colours show 256. Reduced to 16, our frames would be black on black.
+if (hasColours && chalk.level === 1) chalk.level = 2;
 
 function looksOn(background: Background) {
   const coloured = (meaning: keyof Palette, style: Look = {}, withoutColours: Look = style): Look =>
