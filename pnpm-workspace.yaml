@@ -3,4 +3,5 @@ packages: ["."]
 allowBuilds:
   esbuild: true
 overrides:
+  string-width: 9.0.0 # Ink must measure text as we do.
   strip-json-comments: 5.0.3

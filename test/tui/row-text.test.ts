@@ -1,6 +1,9 @@
 /** The width of text in cells, and rows for ASCII-only terminals. */
+import { renderToString } from 'ink';
+import { createElement } from 'react';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
+import { Line } from '../../src/tui/parts/rows.js';
 import { asciiRow } from '../../src/tui/terminal/screen.js';
 import { printable } from '../../src/views/words/printable.js';
 import { alignLeft, hasPredictableWidth, suffixOf, truncate, widthOf } from '../../src/tui/terminal/width.js';
@@ -14,6 +17,11 @@ test.each([
   ['❤️\u200d🔥', 2],
 ])('%s is shown as typed, in %d cells', (text, width) => {
   expect([printable(text), widthOf(text), truncate(text, width)]).toEqual([text, width, text]);
+});
+
+test('Ink cuts no text that fits by our measure', () => {
+  const text = 'a\u2b50\ufe0e\u2b50\ufe0eEND';
+  expect(renderToString(createElement(Line, { text }), { columns: widthOf(text) })).toBe(text);
 });
 
 test('a joiner that only hides is escaped', () => {

@@ -12,7 +12,7 @@ import type { Text } from '../../paxos/encoding/value-bytes.js';
 const singleWidthPattern = /^[\x20-\x7e¡-¬®-ɏΑ-ωЀ-џ–—‘-”•…‹›←-↓─-◗★☆⌫✓✕✗]*$/;
 /**
  * Matches before a letter of India or Southeast Asia. A grapheme may hold several such letters. Terminals give each a
- * column, whereas string-width counts only the first.
+ * column, whereas string-width does not count one that follows a zero-width joiner.
  */
 const beforeJoiningLetter = /(?=\p{L})(?=[\u0900-\u109f\u1780-\u17ff])/u;
 /** Matches escape sequences for colours and styles. */
