@@ -37,7 +37,8 @@ test('each round has new seeds, and repeats only the tests that read them', asyn
     test('plain', () => note('plain', 1));
     test('shared', () => note('shared', shared[0]));
     test.each(testSeeds(1))('named %i', (seed) => note('named', seed));
-    test('property', async () => note('property', (await fc.check(fc.property(fc.nat(), () => true))).seed));
+    test('property', () => fc.assert(fc.property(fc.nat(), () => false))
+      .catch((error) => note('property', /seed: (\\d+)/.exec(error.message)[1])));
     describe('hook', () => {
       let seed;
       beforeAll(() => { seed = testSeed(); });

@@ -97,7 +97,7 @@ function testsIn(task: RunnerTask): readonly RunnerTask[] {
 }
 
 /** Returns the name that `-t` matches. */
-const nameOf = ({ suite, name }: RunnerTask): string => (suite === undefined ? name : `${nameOf(suite)} ${name}`);
+const nameOf = ({ suite, name }: RunnerTask): string => (suite === undefined ? name : `${nameOf(suite)} > ${name}`);
 
 const hasFreshSeed = (name: string): boolean =>
   (name.match(/\d+/g) ?? []).map(Number).some((number) => number >= turn.offset && number < turn.offset + offsetStep);
