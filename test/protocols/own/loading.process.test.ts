@@ -26,6 +26,8 @@ test.each([
   ['prints.mjs', `console.log('\\x1b[2J');\n${deciding("console.log('\\x1b[2J') ?? 1")}`, 0, 'n0  \\x1b[2J'],
   ['exits.mjs', '\nprocess.exit(0);', 2, 'throw an error instead (at exits.mjs:2)'],
   ['lacks.mjs', "import './value';", 2, 'lacks.mjs imports value, but there is no such file'],
+  ['enum.ts', `enum A { B }\n${deciding('A.B')}`, 2, '--format=esm --packages=external --outfile=enum.built.mjs'],
+  ['old.ts', "enum A { B }\nrequire('node:os');", 2, '--format=cjs --packages=external --outfile=old.built.cjs'],
   ['marked.mjs', 'export const paxosTuiFormat = 9;\nexport default {};', 2, 'the file has format 9'],
 ])('%s', async (name, content, code, words) => {
   writeFileSync(join(folder, name), content);
