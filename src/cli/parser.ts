@@ -80,6 +80,8 @@ function usageErrorText(
     const isKnown = names.includes(word) || existsSync(join(presetsFolder, `${word}.yaml`));
     const guess = isKnown ? '' : didYouMean(word, names);
     if (guess !== '') return `there is no command ${word}${guess}`;
+    const [, expected, found] = /Expected (\d+) arguments? but got (\d+)/.exec(message) ?? [];
+    return `too many arguments: expected ${expected}, found ${found}; see --help`;
   }
   if (code === 'commander.missingMandatoryOptionValue') {
     const options = program.commands.find((command) => command.name() === word)?.options ?? [];
@@ -102,10 +104,6 @@ const usageErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/: Allowed choices are /, ': expected one of '],
   [/^option '(.*)' argument missing$/, '$1: this option needs a value'],
   [/^required option '(.*)' not specified$/, '$1 is missing'],
-  [
-    /^too many arguments(?: for '.*')?\. Expected (\d+) arguments? but got (\d+): .*$/s,
-    'too many arguments: expected $1, found $2',
-  ],
   [/^missing required argument '(.*)'$/, 'missing argument: $1'],
 ];
 

@@ -31,6 +31,7 @@ test.each<readonly [words: string, sentence: string]>([
   ['--headless', 'give a preset, such as run2; run "paxos-tui presets" for a list'],
   ['run2 --headles', "unknown option '--headles'; did you mean --headless?"],
   ['run2 run3 --headless', 'too many arguments: expected 1, found 2; see --help'],
+  ['run2 a\nb --headless', 'too many arguments: expected 1, found 2; see --help'],
   [
     'run2 --headless --set loss=20',
     '--set loss=20: expected a number from 0 to 1 (such as 0.2) or a percentage (such as 20%), found 20',
