@@ -559,7 +559,7 @@ class CourseSession {
       this.#run.note(
         'warning',
         `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on their port. ` +
-          'Set SO_REUSEADDR and SO_REUSEPORT on the socket before your program binds it',
+          'Install Perl, or let the program set SO_REUSEADDR and SO_REUSEPORT before it binds its socket',
       );
     }
     if (event.type === 'overflow') {
