@@ -19,7 +19,6 @@ const sources = [
   'build.mjs',
   'scripts/core-digest.mjs',
   'scripts/licences.mjs',
-  'scripts/node-version.mjs',
   'package.json',
   'package-lock.json',
   'tsconfig.json',

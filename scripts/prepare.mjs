@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import path from 'node:path';
 import { isBuilt } from './clone-state.mjs';
 import { install, runPrepack } from './make-ready.mjs';
-import { exitIfNodeIsUnsupported } from './node-version.mjs';
+import { exitIfNodeIsUnsupported } from '../src/system/node-version.js';
 
 const { npm_config_global: isGlobal, npm_config_global_prefix: prefix, _PACOTE_NO_PREPARE_: fromGit } = process.env;
 const { npm_command: command, npm_config_local_prefix: userFolder } = process.env;

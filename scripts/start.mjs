@@ -1,5 +1,5 @@
 /** `npm start`: makes the clone ready, and runs the program in this process. */
-import { exitIfNodeIsUnsupported } from './node-version.mjs';
+import { exitIfNodeIsUnsupported } from '../src/system/node-version.js';
 
 exitIfNodeIsUnsupported();
 void import('./make-ready.mjs').then(async ({ makeReady }) => {

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { exitIfNodeIsUnsupported } from '../scripts/node-version.mjs';
+import { exitIfNodeIsUnsupported } from './system/node-version.js';
 import { exitCodes } from './cli/basics/exit-codes.js';
 import { findOwnCommand } from './cli/basics/find-own-command.js';
 import { internalErrorText } from './system/internal-error.js';

@@ -2,11 +2,15 @@
  * Entry point of the package. src/library/paxos-tui.d.ts describes its exports. Importing the package starts nothing.
  */
 import { fileURLToPath } from 'node:url';
+import { unsupportedNodeText } from './system/node-version.js';
 import { connectClient } from './library/client.js';
 import { startOwnedCluster } from './library/cluster/start-cluster.js';
 import type * as Library from './library/paxos-tui.js';
 import { PaxosError } from './library/paxos-error.js';
 import { simulatePreset } from './library/simulate.js';
+
+const refusal = unsupportedNodeText();
+if (refusal !== null) throw new Error(refusal);
 
 const packageFolder = fileURLToPath(new URL('..', import.meta.url));
 const presetsFolder = fileURLToPath(new URL('../presets', import.meta.url));

@@ -73,7 +73,8 @@ const start = (env: Record<string, string> = {}) =>
 
 beforeEach(() => {
   clone = realpathSync(mkdtempSync(path.join(tmpdir(), 'paxos-tui-test-')));
-  cpSync(path.join(import.meta.dirname, '../scripts'), path.join(clone, 'scripts'), { recursive: true });
+  for (const name of ['scripts', 'src/system/node-version.js'])
+    cpSync(path.join(import.meta.dirname, '..', name), path.join(clone, name), { recursive: true });
   write('package.json', manifest({ a: '1.0.0', vitest: '1.0.0' }));
   write('.npmrc', '');
   write('package-lock.json', lock('1.0.0'));
@@ -177,11 +178,19 @@ test.each([
   ['20.19.0', 'scripts/ready.mjs'],
   ['24.11.0', 'scripts/prepare.mjs'],
   ['25.9.0', mainPath],
+  ['22.12.0', path.join(mainPath, '../../course/paxos.cjs')],
 ])('Node %s gets one sentence, before any work', async (version, file) => {
   write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
   const options = { cwd: clone, reject: false, lines: true, env: { npm_command: 'install' } } as const;
   const { exitCode, stderr } = await execa(process.execPath, ['--require', path.join(clone, 'old.cjs'), file], options);
   expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: [expect.stringContaining(`found ${version};`)] });
+});
+
+test('an old Node cannot import the library, and is told why', async () => {
+  const program = "Object.defineProperty(process.versions, 'node', { value: '24.11.0' }); require(process.argv[1]);";
+  const library = path.join(mainPath, '../library.cjs');
+  const { stderr } = await execa(process.execPath, ['-e', program, library], { reject: false });
+  expect(stderr).toContain('Error: paxos-tui: expected Node.js 26 or newer, found 24.11.0;');
 });
 
 test('dev builds after each change, and outlives a build that fails', async () => {
