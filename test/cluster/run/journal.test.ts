@@ -2,6 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { afterAll, afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Journal } from '../../../src/cluster/run/journal.js';
 import { sliceMs } from '../../../src/cluster/run/record-merge.js';
@@ -87,6 +90,35 @@ test('close() does not wait for a listener that hangs', async () => {
   // The journal keeps its file open for as long as the listener hangs.
   release();
   await caughtUp;
+});
+
+async function subscribeAndHang(name: string, onCaughtUp?: () => void) {
+  const journal = new Journal(path.join(folder, name), machineClockMs());
+  journal.note('info', 'before');
+  const { promise: isAsked, resolve } = Promise.withResolvers<void>();
+  const leave = journal.subscribe(() => new Promise(() => resolve()), onCaughtUp);
+  await isAsked;
+  return { journal, leave };
+}
+
+test('a listener that hangs in the past is no longer waited for once it leaves', async () => {
+  const onCaughtUp = vi.fn();
+  const { journal, leave } = await subscribeAndHang('left', onCaughtUp);
+  leave();
+  await until(() => onCaughtUp.mock.calls.length > 0, { wanted: 'the end of the past', seen: () => 'a wait' });
+  await journal.close();
+  expect(onCaughtUp).toHaveBeenCalledOnce();
+});
+
+test('a journal that is forgotten with a hanging listener does not crash the process', async () => {
+  const crash = vi.fn();
+  process.on('uncaughtExceptionMonitor', crash);
+  onTestFinished(() => void process.off('uncaughtExceptionMonitor', crash));
+  await subscribeAndHang('forgotten').then(({ journal }) => journal.recording.close());
+  setFlagsFromString('--expose-gc');
+  await runInNewContext('gc')({ execution: 'async', type: 'major' });
+  await nextTurn();
+  expect(crash).not.toHaveBeenCalled();
 });
 
 test('the journal stops writing at the limit that readers of a recording accept', async () => {
