@@ -1,7 +1,7 @@
 /** Installs and builds what is missing or outdated in a clone, and says so. Standard output stays the program's. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { directPackages, hasTools, installedList, isBuilt, isInstalled, root } from './clone-state.mjs';
 
@@ -33,7 +33,8 @@ async function installWithoutTools() {
   mkdirSync(modules, { recursive: true });
   for (const name of readdirSync(modules)) rmSync(path.join(modules, name), { recursive: true });
   mkdirSync(folder);
-  const manifest = { devDependencies: directPackages({ tools: false }) };
+  const { overrides } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const manifest = { devDependencies: directPackages({ tools: false }), overrides };
   writeFileSync(path.join(folder, 'package.json'), JSON.stringify(manifest));
   for (const file of ['package-lock.json', '.npmrc']) copyFileSync(path.join(root, file), path.join(folder, file));
   await npmCi('the packages', folder);
