@@ -5,7 +5,7 @@
  */
 // @module-tag slow
 import { EventEmitter } from 'node:events';
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { Inbox } from '../../src/cluster/hub/inbox.js';
@@ -43,14 +43,16 @@ vi.mock('ws', () => ({
   },
 }));
 // The journal's file is read without threads, whose timing no seed would repeat.
-vi.mock('node:fs/promises', async (original) => ({
-  ...(await original<object>()),
-  async open(path: string) {
-    const file = openSync(path, 'r');
-    const read = (...place: [Buffer, number, number, number]) => ({ bytesRead: readSync(file, ...place) });
-    return { read, close: () => closeSync(file) };
-  },
-}));
+vi.mock('node:fs', async (original) => {
+  const fs = await original<typeof import('node:fs')>();
+  type Done = (error: null, result: unknown) => void;
+  return {
+    ...fs,
+    open: (path: string, flags: string, done: Done) => done(null, fs.openSync(path, flags)),
+    read: (file: number, into: Buffer, at: number, length: number, position: number, done: Done) =>
+      done(null, { bytesRead: fs.readSync(file, into, at, length, position) }),
+  };
+});
 afterEach(() => void vi.restoreAllMocks());
 
 const readerStallMaxMs = 4_000;
