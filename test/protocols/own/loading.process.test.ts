@@ -29,6 +29,8 @@ test.each([
   ['enum.ts', `enum A { B }\n${deciding('A.B')}`, 2, '--format=esm --packages=external --outfile=enum.built.mjs'],
   ['old.ts', "enum A { B }\nrequire('node:os');", 2, '--format=cjs --packages=external --outfile=old.built.cjs'],
   ['alias.ts', "import os = require('node:os');\nexport interface A {}", 2, '--format=cjs'],
+  ['ending.cts', 'enum A { B }\n__dirname;', 2, '--format=cjs'],
+  ['ending.mts', 'enum A { B } // require(', 2, '--format=esm'],
   ['marked.mjs', 'export const paxosTuiFormat = 9;\nexport default {};', 2, 'the file has format 9'],
 ])('%s', async (name, content, code, words) => {
   writeFileSync(join(folder, name), content);
