@@ -9,7 +9,6 @@ import { nodeModule, type Runnable } from './source.js';
 export type ReadModule = (path: string) => Runnable;
 
 let loadCount = 0;
-let areHooksSet = false;
 /** One load runs at a time. Code that a load has left behind may still import, through the latest reader. */
 let latestRead: ReadModule;
 
@@ -55,7 +54,7 @@ export function instrumentRequired(instrument: Instrument): () => void {
 
 function beginLoad(path: string, read: ReadModule): string {
   latestRead = read;
-  if (!areHooksSet) {
+  if (loadCount === 0) {
     nodeModule.registerHooks({
       resolve: resolveNumbered,
       load: (url, context, next) =>
@@ -64,7 +63,6 @@ function beginLoad(path: string, read: ReadModule): string {
           : { ...latestRead(fileURLToPath(url)), shortCircuit: true },
     });
   }
-  areHooksSet = true;
   return `${pathToFileURL(path).href}?load=${++loadCount}`;
 }
 

@@ -343,7 +343,7 @@ function watchForExit() {
   const { promise: code, resolve: end } = Promise.withResolvers<number>();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => end(exitCodes.success));
   if (ignoresHangUp(process.env)) process.on('SIGHUP', () => {});
-  return { code, end: (given: number) => end(given) };
+  return { code, end };
 }
 
 /** Creates the handler for a role. If its input or output cannot be opened, returns the reason as a sentence. */
