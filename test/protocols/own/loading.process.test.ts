@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import { importSameModule, importUserModule } from '../../../src/system/user-module.js';
 import { start } from '../../cli/program.js';
@@ -38,6 +39,23 @@ test.each([
   expect(await program.exit).toMatchObject({ code });
   expect(program.stdout() + program.stderr()).toContain(words);
   expect(program.stdout() + program.stderr()).not.toContain('\x1b[2J');
+});
+
+test.each([
+  ['advised.ts', `enum A { B = 7 }\n${deciding('A.B')}`],
+  [
+    'required.ts',
+    "enum A { B = 7 }\nrequire('node:os');\nmodule.exports = { nodes: 1, create: () => ({ start: () => [{ decide: A.B }] }) };",
+  ],
+])('the command that is advised for %s makes a file that runs', async (name, content) => {
+  writeFileSync(join(folder, name), content);
+  const refused = start(['sim', name], { cwd: folder });
+  await refused.exit;
+  const [, words = '', built = ''] = /"npx esbuild (.*--outfile=(.*))"/.exec(refused.stderr()) ?? [];
+  await execa('esbuild', words.split(' '), { cwd: folder, preferLocal: true, localDir: import.meta.dirname });
+  const program = start(['sim', built], { cwd: folder });
+  expect(await program.exit).toMatchObject({ code: 0 });
+  expect(program.stdout()).toContain('decides 7');
 });
 
 test('a node refuses to load an import that has changed since the run began', async () => {
