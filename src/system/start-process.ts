@@ -1,6 +1,6 @@
 /** Starts a child process, or finds out why the system refuses to. */
 import type { ChildProcess } from 'node:child_process';
-import { EventEmitter } from 'node:events';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 /** Node.js tells at once that a start has failed, but the system's error only in a later tick. */
 type Start<Child> =
@@ -9,15 +9,19 @@ type Start<Child> =
 /** `start` calls `spawn`, or `execa` with `reject: false`. */
 export function tryStart<Child extends Pick<ChildProcess, 'pid'>>(start: () => Child): Start<Child> {
   const { promise: failure, resolve: onError } = Promise.withResolvers<unknown>();
+  // An error that nothing listens to would end the whole program, and execa misses a second failed kill in one tick.
+  // This channel hands us the process, whoever makes it.
+  const listen = (created: unknown): void => void (created as { process: ChildProcess }).process.on('error', onError);
+  subscribe('child_process', listen);
   try {
     const child = start();
-    // An error that nothing listens to would end the whole program. execa listens by itself.
-    if (child instanceof EventEmitter) child.on('error', onError);
     if (child.pid !== undefined) return { child, pid: child.pid };
-    // execa puts the error into its result. The event of `spawn` comes before this.
+    // Some errors are no event: `spawn` throws them, and execa puts them into its result. An event comes first.
     void Promise.resolve<object>(child).then((result) => setImmediate(onError, (result as Error).cause));
   } catch (error) {
     setImmediate(onError, error);
+  } finally {
+    unsubscribe('child_process', listen);
   }
   return { child: null, failure };
 }
