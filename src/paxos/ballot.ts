@@ -35,6 +35,10 @@ export const higherBallot = (a: Ballot | null, b: Ballot): Ballot => (a === null
 export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
   a === null || b === null ? a === b : compareBallots(a, b) === 0;
 
+/** A vote counts for its ballot and its value: a broken proposer may use one ballot for two values. */
+export const isSameProposal = (a: Proposal, b: Proposal): boolean =>
+  isSameBallot(a.ballot, b.ballot) && a.value === b.value;
+
 export const maxSlot = (a: Slot, b: Slot): Slot => (a > b ? a : b);
 export const slotPlus = (slot: Slot, count: number): Slot => (slot + count) as Slot;
 

@@ -75,19 +75,6 @@ test.each(bugs)('the evidence of %s shows all votes of both quorums, marked, and
   expect(shown).not.toContain('○');
 });
 
-test('the sentence about a proposal does not deny a reported value', () => {
-  const texts = open('proposes-own-value').feed.eventLog.lines.map(({ text }) => text);
-  expect(texts).toContainEqual(
-    expect.stringMatching(/\S+ reports a vote for \S+, but \S+ wrongly proposes its own value, \S+/),
-  );
-});
-
-test.each(['skips-prepare', 'small-phase-1-quorum'])('with %s, the event log claims no quorum of promises', (bug) => {
-  const texts = open(bug).feed.eventLog.lines.map(({ text }) => text);
-  expect(texts).toContainEqual(expect.stringMatching(/^proposes \S+ in ballot \S+$/));
-  expect(texts).not.toContainEqual(expect.stringMatching(/has a quorum of promises for ballot \S+( \(from \w+\))?\. /));
-});
-
 test('the examples of :goto come from the run', () => {
   const { timeline } = open('proposes-over-reports').feed;
   expect(momentExamplesOf(timeline.recordsUntil(timeline.total))).toMatch(

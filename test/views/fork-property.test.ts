@@ -18,7 +18,8 @@ import { HeldMessageView } from '../../src/views/trace/message-index.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { createMessagesView } from '../../src/views/trace/messages.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
-import { PendingSubmissions, VoteTracker } from '../../src/protocols/decrees/view/decree-tracker.js';
+import { PendingSubmissions } from '../../src/protocols/decrees/view/pending-submissions.js';
+import { DecreeReferee } from '../../src/views/trace/decree-referee.js';
 
 /** Small, so that the lists drop old entries. */
 const linesMax = 60;
@@ -56,7 +57,6 @@ function checkOf<State>({ fresh, fold, fork, seen }: Fold<State>): Check {
 }
 
 const everyNode = Array.from({ length: nodes }, (_, index) => nodeId(index));
-const ballots = [1, 2, 3].flatMap((round) => everyNode.slice(0, 2).map((node) => ({ round, node })));
 
 const checks: Readonly<Record<string, Check>> = {
   'the node table': checkOf({
@@ -89,17 +89,18 @@ const checks: Readonly<Record<string, Check>> = {
     fork: (held) => held.fork(),
     seen: (held) => copied(held.copies),
   }),
-  votes: checkOf({
-    fresh: () => new VoteTracker(),
-    fold: (votes, record) => (record.kind === 'step' ? votes.fold(record) : undefined),
-    fork: (votes) => votes.fork(),
-    seen: (votes) =>
-      everyNode.flatMap((node) =>
-        ballots.map((ballot) => [
-          [...votes.promisesFor(node, decreeNumber(0), ballot)],
-          votes.votersFor(node, decreeNumber(0), ballot),
-        ]),
-      ),
+  'the referee': checkOf<{ referee?: DecreeReferee }>({
+    fresh: () => ({}),
+    fold: (state, record) => {
+      if (record.kind === 'run') state.referee = new DecreeReferee(record.preset);
+      if (record.kind === 'step') state.referee?.fold(record);
+    },
+    fork: ({ referee }) => (referee === undefined ? {} : { referee: referee.fork() }),
+    seen: ({ referee }) => [
+      referee?.judgement,
+      referee?.history.summaryOf(decreeNumber(0)),
+      everyNode.map((node) => referee?.votesReceivedBy(node, decreeNumber(0))),
+    ],
   }),
   submissions: checkOf({
     fresh: () => new PendingSubmissions(),

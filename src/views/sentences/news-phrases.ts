@@ -67,5 +67,7 @@ function subjectOf(change: Change, run: ShownRun): string {
   if (!('proposal' in change)) return '';
   const { decree, proposal } = change;
   const vote = change.type === 'votes' ? `${change.first} ${formatBallotIn(run, proposal.ballot)}` : '';
-  return `${decree} ${vote} ${proposal.value}`;
+  const belief = 'belief' in change ? change.belief : undefined;
+  const ground = belief?.type === 'too-few-votes' ? `${belief.voters.length} ${belief.pretenders}` : belief?.type;
+  return `${decree} ${vote} ${ground} ${proposal.value}`;
 }

@@ -6,6 +6,7 @@ import type { Protocol } from '../../protocols/layouts.js';
 import type { Preset } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { DecreeHistory } from './decree-history.js';
+import { DecreeReferee } from './decree-referee.js';
 import { forkInto } from './fork.js';
 import { type Flight, FlightsFold } from './flights.js';
 import { News, type NewsCluster, type NewsNode, type NewsRules } from './news.js';
@@ -30,13 +31,15 @@ type Cluster = Omit<NewsCluster, 'nodes'> & {
 type Sample = { readonly atMs: number; readonly counts: ReadonlyMap<NodeId, MessageCounts> };
 
 const sampleSpacingMs = 1_000;
+const noHistory = new DecreeHistory();
 const noProgress = new NodeProgress();
 
 const sendsTo = (record: TraceRecord, node: NodeId): boolean =>
   record.kind === 'step' && record.effects.some((effect) => effect.type === 'send' && effect.to.includes(node));
 
 export class Activity {
-  readonly decrees = new DecreeHistory();
+  /** Only a run of single decrees has one. */
+  referee: DecreeReferee | null = null;
   readonly news = new News();
   readonly valueWidths = new ValueWidths();
   private readonly wire = new FlightsFold();
@@ -51,13 +54,19 @@ export class Activity {
     return forkInto(new Activity(), this);
   }
 
+  get decrees(): DecreeHistory {
+    return this.referee?.history ?? noHistory;
+  }
+
   /** Takes a record with its running time, and the cluster before the record. */
   fold(record: TraceRecord, cluster: Cluster, newsRules: NewsRules): void {
     const { pace, nodes, protocol, faultSettings, preset } = cluster;
+    if (record.kind === 'step' && protocol === 'decrees' && preset !== null) {
+      this.referee ??= new DecreeReferee(preset);
+      this.referee.fold(record);
+    }
     this.news.fold(record, cluster, newsRules);
     this.wire.fold(record, paces[pace], faultSettings);
-    if (record.kind === 'step' && protocol === 'decrees' && preset !== null)
-      this.decrees.fold(record, preset.configuration);
     if (record.kind === 'step' || record.kind === 'facts')
       getOrAdd(this.progress, record.node, () => new NodeProgress()).fold(record);
     this.#foldValueWidths(record, nodes);

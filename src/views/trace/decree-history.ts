@@ -1,25 +1,38 @@
 /** What was voted for, chosen and decided in the latest single decrees. Unlike a node's state, it outlasts restarts. */
 import { keepNewest } from '../../collections/update.js';
-import { compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
-import { singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { ClusterLayout } from '../../paxos/layout.js';
+import { type Decree, isSameProposal, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
-import { readEffect } from './step-events.js';
+import { castVoteOf, readDisk, readEffect } from './step-events.js';
+
+/** A proposal and the acceptors that voted for it, in the order of their votes. */
+export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
 
 type DecreeSummary = {
   /** The votes of the latest ballots. */
-  readonly votes: readonly { readonly proposal: Proposal; readonly voters: readonly NodeId[] }[];
-  /** These two have more than one value only if Paxos was broken. */
+  readonly votes: readonly ProposalVotes[];
+  /** These three have more than one value only if Paxos was broken. */
+  readonly chosenProposals: readonly Proposal[];
   readonly chosenValues: readonly string[];
   readonly decidedValues: readonly string[];
 };
 
 /** More than the widest screen shows. */
-const decreesMax = 32;
-const untouched: DecreeSummary = { votes: [], chosenValues: [], decidedValues: [] };
+export const decreesMax = 32;
+const untouched: DecreeSummary = { votes: [], chosenProposals: [], chosenValues: [], decidedValues: [] };
 /** A duel may go on for ever. A vote for a ballot that is so many ballots behind is not counted. */
 const ballotsMax = 64;
+
+export const votersAmong = (votes: readonly ProposalVotes[], proposal: Proposal): readonly NodeId[] =>
+  votes.find((each) => isSameProposal(each.proposal, proposal))?.voters ?? [];
+
+/** Adds a vote. Returns `votes` itself if it has that vote. */
+export function withVote(votes: readonly ProposalVotes[], voter: NodeId, proposal: Proposal): readonly ProposalVotes[] {
+  const voters = votersAmong(votes, proposal);
+  if (voters.includes(voter)) return votes;
+  const others = votes.filter((each) => !isSameProposal(each.proposal, proposal));
+  return [...others, { proposal, voters: [...voters, voter] }].slice(-ballotsMax);
+}
 
 export class DecreeHistory {
   private readonly decrees = new Map<Decree, DecreeSummary>();
@@ -28,12 +41,16 @@ export class DecreeHistory {
     return forkInto(new DecreeHistory(), this);
   }
 
-  fold({ node, effects }: StepRecord, layout: ClusterLayout): void {
+  fold(record: StepRecord, quorum: number): void {
+    const { node, input, effects } = record;
+    const vote = castVoteOf(record);
+    if (vote !== null) this.#vote(node, vote, quorum);
+    // A killed process may have stored a vote without reporting it.
+    for (const event of input.type === 'boot' ? readDisk(input.recovered) : [])
+      if (event.type === 'accepted' && event.decree !== null && this.decrees.has(event.decree))
+        this.#vote(node, event, quorum);
     for (const effect of effects) {
       const event = readEffect(effect);
-      // A vote counts once it is stored. A broken acceptor may only send it.
-      const vote = event.type === 'send' ? event.message : event;
-      if (vote.type === 'accepted' && 'proposal' in vote) this.#vote(node, vote, singleDecreeQuorums(layout).phase2);
       if (event.type === 'learned') {
         const known = this.summaryOf(event.decree);
         const { value } = event.proposal;
@@ -45,15 +62,10 @@ export class DecreeHistory {
 
   #vote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, quorum: number): void {
     const known = this.summaryOf(decree);
-    const { ballot, value } = proposal;
-    const same = known.votes.find(
-      (each) => compareBallots(each.proposal.ballot, ballot) === 0 && each.proposal.value === value,
-    );
-    if (same?.voters.includes(node) === true) return;
-    const voters = [...(same?.voters ?? []), node];
-    const votes = [...known.votes.filter((each) => each !== same), { proposal, voters }].slice(-ballotsMax);
-    const isNew = voters.length >= quorum && !known.chosenValues.includes(value);
-    this.#keep(decree, { ...known, votes, chosenValues: isNew ? [...known.chosenValues, value] : known.chosenValues });
+    const votes = withVote(known.votes, node, proposal);
+    const isNew = votersAmong(votes, proposal).length >= quorum && !known.chosenValues.includes(proposal.value);
+    const chosenProposals = isNew ? [...known.chosenProposals, proposal] : known.chosenProposals;
+    this.#keep(decree, { ...known, votes, chosenProposals, chosenValues: chosenProposals.map(({ value }) => value) });
   }
 
   summaryOf(decree: Decree): DecreeSummary {

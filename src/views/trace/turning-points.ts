@@ -3,14 +3,15 @@
  * chosen once a quorum has accepted it, even if no node knows this yet. Turning points are computed from the trace with
  * bounded memory.
  */
-import { type Decree, decreeNumber, formatBallot, type NodeId, type Proposal } from '../../paxos/ballot.js';
+import { type Decree, decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
-import { readEffect, type StepEvent } from './step-events.js';
+import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
+import { castVoteOf, readEffect, type StepEvent } from './step-events.js';
 import { valueCharactersMax } from './slots.js';
 
 /** The state of each node. A node without an entry has not started yet, or does not report. */
@@ -64,8 +65,8 @@ export type TurningPoints = {
 
 export type SavedTurningPoints = {
   readonly turningPoints: readonly TurningPoint[];
-  /** Each decree's votes, by ballot. Once a decree's value is chosen, its entry is just 'chosen'. */
-  readonly votesByDecree: ReadonlyMap<Decree, ReadonlyMap<string, ProposalVoters> | 'chosen'>;
+  /** Each decree's votes. Once a decree's value is chosen, its entry is just 'chosen'. */
+  readonly votesByDecree: ReadonlyMap<Decree, readonly ProposalVotes[] | 'chosen'>;
 };
 
 /**
@@ -73,8 +74,6 @@ export type SavedTurningPoints = {
  * as chosen twice.
  */
 const trackedDecreesMax = 5_000;
-
-type ProposalVoters = { readonly proposal: Proposal; readonly voters: NodeId[] };
 
 export class TurningPointFold implements TurningPoints {
   readonly turningPoints: TurningPoint[] = [];
@@ -90,8 +89,8 @@ export class TurningPointFold implements TurningPoints {
   /** The configurations of a replicated log, in the order of the slots from which they are active. */
   private configurations: MemberConfiguration[] = [];
   private readonly disks = new Map<NodeId, string>();
-  /** Each decree's votes, by ballot. Once a decree's value is chosen, its entry is just 'chosen'. */
-  private readonly votes = new Map<Decree, Map<string, ProposalVoters> | 'chosen'>();
+  /** Each decree's votes. Once a decree's value is chosen, its entry is just 'chosen'. */
+  private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
 
   constructor(private readonly turningPointsMax: number) {}
 
@@ -100,13 +99,11 @@ export class TurningPointFold implements TurningPoints {
   }
 
   fork({ turningPoints, votesByDecree }: SavedTurningPoints = this.savedState): TurningPoints {
-    const votes: typeof this.votes = new Map();
-    for (const [decree, each] of votesByDecree) votes.set(decree, each === 'chosen' ? each : copyVotes(each));
     return forkInto(new TurningPointFold(this.turningPointsMax), this, {
       turningPoints: [...turningPoints],
       dropped: this.nextId - turningPoints.length,
       characters: charactersOf(turningPoints),
-      votes,
+      votes: new Map(votesByDecree),
     });
   }
 
@@ -120,6 +117,8 @@ export class TurningPointFold implements TurningPoints {
       // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
       if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
+      const vote = castVoteOf(record);
+      if (vote !== null) this.#foldDecreeVote(node, vote, atMs);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
   }
@@ -142,7 +141,7 @@ export class TurningPointFold implements TurningPoints {
   }
 
   #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
-    if (event.type === 'accepted') this.#foldVotes(node, event, atMs);
+    if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(node, event, atMs);
     else if (event.type === 'configured') this.#configure(event.configuration);
     else if (event.type === 'became-leader' && this.leader !== node) {
       this.leader = node;
@@ -150,12 +149,19 @@ export class TurningPointFold implements TurningPoints {
     }
   }
 
-  #foldVotes(node: NodeId, event: StepEvent & { type: 'accepted' }, atMs: number): void {
+  #foldDecreeVote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, atMs: number): void {
+    const voters = this.#vote(node, decree, proposal, this.quorum);
+    if (voters === null) return;
+    const chosen: ChosenValue = { type: 'chosen', decree, count: 1, proposal, voters };
+    this.#add(this.hasSeveralDecrees ? { ...chosen, isOneOfSeveral: true } : chosen, atMs);
+  }
+
+  #foldSlotVotes(node: NodeId, event: StepEvent & { type: 'accepted' }, atMs: number): void {
     const { ballot, first, values } = event;
     const chosen: ChosenValue[] = [];
     for (const [index, value] of values.entries()) {
       const decree = decreeNumber(first + index);
-      const quorum = event.decree === null ? this.#quorumForMember(node, decree) : this.quorum;
+      const quorum = this.#quorumForMember(node, decree);
       const voters = quorum === null ? null : this.#vote(node, decree, { ballot, value }, quorum);
       if (voters === null) continue;
       const last = chosen.at(-1);
@@ -165,7 +171,7 @@ export class TurningPointFold implements TurningPoints {
         chosen.push({ type: 'chosen', decree, count: 1, proposal: { ballot, value }, voters });
       }
     }
-    for (const deed of chosen) this.#add(this.hasSeveralDecrees ? { ...deed, isOneOfSeveral: true } : deed, atMs);
+    for (const deed of chosen) this.#add(deed, atMs);
   }
 
   /** Returns the phase-2 quorum size for the slot. Returns null if `node` is not a member in that slot. */
@@ -179,19 +185,11 @@ export class TurningPointFold implements TurningPoints {
   #vote(node: NodeId, decree: Decree, proposal: Proposal, quorum: number): readonly NodeId[] | null {
     const known = this.votes.get(decree);
     if (known === 'chosen') return null;
-    const ballots = known ?? new Map<string, ProposalVoters>();
-    if (known === undefined) {
-      this.votes.set(decree, ballots);
-      keepNewest(this.votes, trackedDecreesMax);
-    }
-    const key = formatBallot(proposal.ballot);
-    const votes = ballots.get(key) ?? { proposal, voters: [] };
-    ballots.set(key, votes);
-    if (votes.voters.includes(node)) return null;
-    votes.voters.push(node);
-    if (votes.voters.length < quorum) return null;
-    this.votes.set(decree, 'chosen');
-    return votes.voters;
+    const votes = withVote(known ?? [], node, proposal);
+    const voters = votersAmong(votes, proposal);
+    const isChosen = voters.length >= quorum;
+    keepNewest(this.votes.set(decree, isChosen ? 'chosen' : votes), trackedDecreesMax);
+    return isChosen ? voters : null;
   }
 
   #configure(table: MemberConfiguration): void {
@@ -215,9 +213,6 @@ export class TurningPointFold implements TurningPoints {
 
 const charactersOf = (points: readonly TurningPoint[]): number =>
   points.reduce((sum, { change }) => sum + (change.type === 'chosen' ? change.proposal.value.length : 0), 0);
-
-const copyVotes = (ballots: ReadonlyMap<string, ProposalVoters>): Map<string, ProposalVoters> =>
-  new Map([...ballots].map(([key, { proposal, voters }]) => [key, { proposal, voters: [...voters] }]));
 
 /** Returns the node's state after a process event, or null if the state stays the same. */
 function presenceAfter(event: ProcessEvent['type']): 'here' | 'gone' | 'paused' | null {

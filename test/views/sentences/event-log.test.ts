@@ -159,16 +159,19 @@ describe('resends and routine messages are logged only at level debug', () => {
   });
 
   test.each([
-    ['promises ballot 1.p0, and reports no earlier vote', 'repeats promise 1.p0 to a2', promise('1.0', null)],
-    ['accepts x in ballot 1.p0', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x')],
-  ] as const)('the first reply is logged at info, even if it was not persisted: %s', (first, again, message) => {
-    const script = new TraceScript();
-    script.acts(p0, send([a2], message));
-    expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
-    script.acts(p0, send([a2], message));
-    expect(lastOf(script)).toBe(`p0 ${again}`);
-    expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
-  });
+    ['promises ballot 1.p0, and reports no earlier vote', 'repeats promise 1.p0 to a2', promise('1.0', null), []],
+    ['accepts x in ballot 1.p0', 'repeats accepted 1.p0 = x to a2', accepted('1.0', 'x'), [writesPromise('1.0')]],
+  ] as const)(
+    'the first reply is logged at info, even if it was not persisted: %s',
+    (first, again, message, writes) => {
+      const script = new TraceScript();
+      script.acts(p0, ...writes, send([a2], message));
+      expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
+      script.acts(p0, send([a2], message));
+      expect(lastOf(script)).toBe(`p0 ${again}`);
+      expect(lastOf(script, 'info')).toBe(`p0 ${first}`);
+    },
+  );
 
   test('a received reply that changes nothing is logged as a plain receipt', () => {
     const script = new TraceScript();

@@ -641,7 +641,7 @@ function playBallotProgressOf(
     promisedBy: names(promisedBy),
     acceptedBy: names(acceptedBy),
     proposalsInPromises: proposalsInPromises.map(
-      (report) => `${formatProposal(report.proposal, ballotText)} by ${label(report.reporter)}`,
+      ({ from, vote }) => `${formatProposal(vote, ballotText)} by ${label(from)}`,
     ),
     value: proposal?.value ?? '',
   };

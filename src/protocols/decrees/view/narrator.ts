@@ -1,10 +1,10 @@
 /** Writes the event log of single decrees, and remembers the votes and submissions that its sentences name. */
 import { keepNewest } from '../../../collections/update.js';
-import { singleDecreeQuorums } from '../../../paxos/configuration.js';
-import type { ClusterLayout } from '../../../paxos/layout.js';
 import type { Message } from '../../../paxos/message.js';
 import { type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
-import { PendingSubmissions, VoteTracker } from './decree-tracker.js';
+import { DecreeReferee } from '../../../views/trace/decree-referee.js';
+import { PendingSubmissions } from './pending-submissions.js';
+import type { Preset } from '../../../schema/preset.js';
 import type { TraceRecord } from '../../../schema/trace.js';
 import { decreeNote, decreeOf, stepSentences } from './decree-sentences.js';
 
@@ -13,8 +13,8 @@ const mentionsMax = 2_000;
 
 export class DecreeNarrator implements Narrator {
   constructor(
-    private readonly layout: ClusterLayout,
-    private readonly votes = new VoteTracker(),
+    private readonly preset: Preset,
+    private readonly referee = new DecreeReferee(preset),
     private readonly submissions = new PendingSubmissions(),
     private decree = 0,
     private readonly mentions = new Set<string>(),
@@ -23,8 +23,8 @@ export class DecreeNarrator implements Narrator {
 
   fork(): Narrator {
     return new DecreeNarrator(
-      this.layout,
-      this.votes.fork(),
+      this.preset,
+      this.referee.fork(),
       this.submissions.fork(),
       this.decree,
       new Set(this.mentions),
@@ -38,15 +38,16 @@ export class DecreeNarrator implements Narrator {
       return [info(`decree ${record.decree} begins: the nodes run Paxos to agree on one more value`)];
     }
     if (record.kind !== 'step') return null;
-    const { layout, votes, submissions } = this;
-    votes.fold(record);
+    const { referee, submissions } = this;
+    const layout = this.preset.configuration;
+    referee.fold(record);
     const sentences = stepSentences(record, {
       label,
       ballotText,
       textOf,
-      voteTracker: votes,
+      judgement: referee.judgement,
+      chosenValuesIn: (decree) => referee.history.summaryOf(decree).chosenValues,
       pendingSubmissions: submissions,
-      phase1Quorum: singleDecreeQuorums(layout).phase1,
       canVoteOrPropose: (node) => layout.acceptors.includes(node) || layout.proposers.includes(node),
       clients: layout.clients,
       isFirstMention: (key) => this.#isFirstMention(`${record.node} ${record.incarnation} ${key}`),
@@ -54,9 +55,7 @@ export class DecreeNarrator implements Narrator {
       hasPaxosBegun: this.hasPaxosBegun,
     });
     this.hasPaxosBegun ||= record.effects.some(({ type }) => type === 'submit');
-    // These come after the sentences. Otherwise a node's first vote would be on record, and be described as a resend.
     submissions.fold(record);
-    votes.recordSentVotes(record);
     return sentences;
   }
 

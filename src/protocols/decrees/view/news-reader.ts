@@ -1,24 +1,20 @@
-/** Finds the news in the steps of single decrees, and remembers why each proposer proposes what it does. */
-import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.js';
+/** Finds the news in the steps of single decrees, and remembers what each proposer was asked for. */
+import { type Ballot, isSameBallot, type NodeId } from '../../../paxos/ballot.js';
 import type { Effect } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { plainChangeOf } from '../../../views/sentences/plain-news.js';
 import { forkInto } from '../../../views/trace/fork.js';
-import type { Change, NewsCluster, NewsReader, Report } from '../../../views/trace/news.js';
-import { readEffect } from '../../../views/trace/step-events.js';
+import { type Judgement, noJudgement } from '../../../views/trace/judgement.js';
+import type { Change, NewsCluster, NewsReader } from '../../../views/trace/news.js';
 
-/** What a proposer of single decrees has been asked for, and what the promises for its ballot have reported. */
 type Proposing = {
   readonly decree: number;
+  /** The first value that a client has asked the proposer for. */
   readonly wish: string | null;
-  readonly ballot: Ballot | null;
-  readonly report: Report | null;
   /** The ballot for which it has given up its newest one. */
   readonly beatenBy: Ballot | null;
 };
-
-type ProposerMessage = Extract<Message, { type: 'request' | 'promise' }>;
 
 export class DecreeNewsReader implements NewsReader {
   private readonly proposing = new Map<NodeId, Proposing>();
@@ -33,8 +29,10 @@ export class DecreeNewsReader implements NewsReader {
 
   changeOfInput({ node, input }: StepRecord): null {
     if (input.type === 'boot') this.proposing.delete(node);
-    if (input.type === 'message' && (input.message.type === 'request' || input.message.type === 'promise'))
-      this.#noteForProposer(node, input.from, input.message);
+    if (input.type === 'message' && input.message.type === 'request') {
+      const { decree, value } = input.message;
+      this.#note(node, decree, { wish: this.#proposingOf(node, decree).wish ?? value });
+    }
     return null;
   }
 
@@ -43,28 +41,22 @@ export class DecreeNewsReader implements NewsReader {
     // A typed value does not wait for the election, which is no news from then on.
     this.isElectionOver ||= effect.type === 'started' || effect.type === 'submit';
     if (this.isElectionOver && isElectionEffect(effect)) return null;
+    const judgement = cluster.activity?.referee?.judgement ?? noJudgement;
     switch (effect.type) {
       case 'send':
-        return changeOfSend(effect.message, record, cluster);
-      case 'persist': {
-        const event = readEffect(effect);
-        if (event.type !== 'began-round' || event.decree === null) return null;
-        const { decree, round } = event;
-        const { wish, beatenBy } = this.#proposingOf(node, decree);
-        this.#noteBeaten(node, decree, null);
-        return { type: 'prepares', decree, ballot: { round, node }, wish, beatenBy };
-      }
-      case 'propose': {
-        const { decree, proposal, adoptedFrom: from } = effect;
-        const { wish, ballot, report } = this.#proposingOf(node, decree);
-        const isOfBallot = ballot !== null && compareBallots(ballot, proposal.ballot) === 0;
-        const type = from === null ? 'proposes' : 'adopts';
-        return { type, decree, proposal, from, wish, report: isOfBallot ? report : null };
-      }
+        return (
+          this.#changeOfProposer(effect.message, node, judgement) ??
+          changeOfSend(effect.message, judgement, cluster.nodes.get(node)?.promisedBallot ?? null)
+        );
       case 'chosen':
-        return { type: 'counts', decree: effect.decree, proposal: effect.proposal };
+      case 'decide': {
+        const { decree, proposal } = effect;
+        const { belief } = judgement;
+        const type = effect.type === 'chosen' || effect.counted ? 'counts' : 'is-told';
+        return belief && { type, decree, proposal, belief };
+      }
       case 'preempted':
-        this.#noteBeaten(node, effect.decree, effect.by);
+        this.#note(node, effect.decree, { beatenBy: effect.by });
         return plainChangeOf(effect, record);
       case 'submit': {
         const { decree, value, proposer } = effect;
@@ -81,53 +73,46 @@ export class DecreeNewsReader implements NewsReader {
     }
   }
 
-  #noteForProposer(node: NodeId, from: NodeId, message: ProposerMessage): void {
+  #changeOfProposer(message: Message, node: NodeId, { opened, offer }: Judgement): Change | null {
+    if (message.type !== 'prepare' && message.type !== 'accept') return null;
     const { decree } = message;
-    if (decree < (this.proposing.get(node)?.decree ?? 0)) return;
-    const known = this.#proposingOf(node, decree);
-    if (message.type === 'request') {
-      this.proposing.set(node, { ...known, wish: known.wish ?? message.value });
-      return;
+    const { wish, beatenBy } = this.#proposingOf(node, decree);
+    if (opened !== null) {
+      this.#note(node, decree, { beatenBy: null });
+      return { type: 'prepares', decree, ballot: opened, wish, beatenBy };
     }
-    const { ballot, accepted: vote } = message;
-    const order = known.ballot === null ? 1 : compareBallots(ballot, known.ballot);
-    if (order < 0) return;
-    const report = order > 0 ? null : known.report;
-    const isHigher = vote !== null && (report === null || compareBallots(vote.ballot, report.vote.ballot) > 0);
-    this.proposing.set(node, { ...known, ballot, report: isHigher ? { from, vote } : report });
+    if (offer === null) return null;
+    const { proposal, reports } = offer;
+    const from = reports.find(({ vote }) => vote.value === proposal.value)?.vote.ballot ?? null;
+    return { type: from === null ? 'proposes' : 'adopts', decree, proposal, from, wish, offer };
   }
 
-  #noteBeaten(node: NodeId, decree: number, beatenBy: Ballot | null): void {
+  #note(node: NodeId, decree: number, change: Partial<Proposing>): void {
     if (decree >= (this.proposing.get(node)?.decree ?? 0))
-      this.proposing.set(node, { ...this.#proposingOf(node, decree), beatenBy });
+      this.proposing.set(node, { ...this.#proposingOf(node, decree), ...change });
   }
 
   #proposingOf(node: NodeId, decree: number): Proposing {
     const known = this.proposing.get(node);
-    return known?.decree === decree ? known : { decree, wish: null, ballot: null, report: null, beatenBy: null };
+    return known?.decree === decree ? known : { decree, wish: null, beatenBy: null };
   }
 }
 
 const isElectionEffect = (effect: Effect): boolean =>
   effect.type === 'elected' || effect.type === 'suspect' || (effect.type === 'send' && effect.message.type === 'token');
 
-/** Votes and promises count when they are sent: a broken acceptor may skip the write. */
-function changeOfSend(message: Message, record: StepRecord, { nodes }: NewsCluster): Change | null {
-  const isKnown = (ballot: Ballot, known: Ballot | null | undefined): boolean =>
-    known != null && compareBallots(ballot, known) === 0;
+function changeOfSend(message: Message, { reply }: Judgement, promised: Ballot | null): Change | null {
   switch (message.type) {
     case 'token':
       return { type: 'elects' };
     case 'promise': {
       const { decree, ballot, accepted: vote } = message;
-      return isKnown(ballot, nodes.get(record.node)?.promisedBallot)
-        ? null
-        : { type: 'promises', decree, ballot, vote };
+      return isSameBallot(ballot, promised) ? null : { type: 'promises', decree, ballot, vote };
     }
     case 'accepted': {
       const { decree, proposal } = message;
-      const isRepeat = isKnown(proposal.ballot, nodes.get(record.node)?.acceptedProposal?.ballot);
-      return isRepeat ? null : { type: 'votes', decree, proposal };
+      if (reply?.type === 'false-vote') return { type: 'feigns-vote', decree, proposal };
+      return reply?.type === 'vote' ? { type: 'votes', decree, proposal } : null;
     }
     case 'rejected':
       return { type: 'refuses', decree: message.decree, ballot: message.ballot, higher: message.promised };

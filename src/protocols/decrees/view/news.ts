@@ -1,5 +1,5 @@
 /** The news of single decrees, in words that say why a proposer may or must propose a value. */
-import { type Ballot, compareBallots, type NodeId } from '../../../paxos/ballot.js';
+import { compareBallots, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Message } from '../../../paxos/message.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
@@ -12,8 +12,10 @@ import {
   rivalsPhrase,
   type Telling,
 } from '../../../views/sentences/plain-news.js';
+import { votersAmong } from '../../../views/trace/decree-history.js';
 import { listPhrase, type Phrase, phrase } from '../../../views/words/phrase.js';
 import { formatQuantity } from '../../../views/words/words.js';
+import { shortfallText } from './judgement-words.js';
 import { DecreeNewsReader } from './news-reader.js';
 
 /** More values than this are counted. */
@@ -35,12 +37,14 @@ export const decreeNews: ProtocolNews = {
     submits: submitsPhrase,
     prepares: (change, telling) => rivalsPhrase(telling) ?? preparesPhrase(change, telling),
     promises: promisesPhrase,
-    proposes: proposesPhrase,
-    adopts: adoptsPhrase,
+    proposes: offerPhrase,
+    adopts: offerPhrase,
     votes: ({ proposal }, { who, value, run }) =>
-      phrase`${who('votes', 'vote')} for ${value(proposal.value)}${missingVotesText(proposal.ballot, run)}`,
-    counts: (_, { who }) => [`${who('counts', 'count')} a quorum of votes`],
-    'is-told': (_, { who }) => [`${who('is', 'are')} told the decision`],
+      phrase`${who('votes', 'vote')} for ${value(proposal.value)}${missingVotesText(proposal, run)}`,
+    'feigns-vote': ({ proposal }, { who, value }) =>
+      phrase`${who('rejects', 'reject')} ${value(proposal.value)}, but the reply says "accepted"`,
+    counts: beliefPhrase,
+    'is-told': beliefPhrase,
   },
 };
 
@@ -101,31 +105,60 @@ function promisesPhrase(
   const [voter] = alike
     .flatMap((item) => (item.change.type === 'promises' && item.change.vote ? [{ ...item.change.vote, ...item }] : []))
     .sort((one, other) => compareBallots(other.ballot, one.ballot));
-  if (voter === undefined) return [`${promise}, with no vote to report`];
+  if (voter === undefined) return [`${promise}, and ${nodes.length === 1 ? 'reports' : 'report'} no vote`];
   const reporter = nodes.length === 1 || voter.node === null ? '' : `${label(voter.node)} `;
   return phrase`${promise}, and ${reporter}reports its vote for ${value(voter.value)}`;
 }
 
-function proposesPhrase({ proposal, report }: ChangeOf<'proposes'>, { node, label, value }: Telling): Phrase {
+function offerPhrase({ proposal, wish, offer }: ChangeOf<'proposes' | 'adopts'>, telling: Telling): Phrase {
+  const { node, label, value } = telling;
   const proposes = phrase`${node} proposes ${value(proposal.value)}`;
-  if (report === null) return phrase`${proposes}: no promise has reported a vote`;
-  return phrase`${proposes}, although ${label(report.from)} has voted for ${value(report.vote.value)}`;
+  switch (offer?.type) {
+    case 'free':
+      return phrase`${proposes}: no promise has reported a vote`;
+    case 'bound': {
+      const instead = wish === null || wish === proposal.value ? [] : phrase`, not ${value(wish)}`;
+      const vote = phrase`${label(offer.report.from)} has voted for ${value(proposal.value)}`;
+      return phrase`${node} must propose ${value(proposal.value)}${instead}: ${vote}`;
+    }
+    case 'wrong-value': {
+      const highest = offer.reports.length > 1 ? ' in the highest ballot' : '';
+      const { from, vote } = offer.report;
+      return phrase`${proposes}, although ${label(from)} reports ${value(vote.value)}${highest}`;
+    }
+    case 'torn':
+      return phrase`${proposes}: the promises report two values in one ballot`;
+    case 'too-few-promises':
+      return phrase`${proposes}, ${shortfallText(offer.promisers, offer.needed, 'promise')}`;
+    case 'second-value':
+      return phrase`${proposes} in the ballot in which it has proposed ${value(offer.first)}`;
+    default:
+      return proposes;
+  }
 }
 
-function adoptsPhrase({ proposal, wish, report }: ChangeOf<'adopts'>, { node, label, value }: Telling): Phrase {
-  const adopted = value(proposal.value);
-  const instead = wish === null || wish === proposal.value ? [] : phrase`, not ${value(wish)}`;
-  if (report === null) return phrase`${node} adopts ${adopted}${instead}`;
-  const vote = phrase`${label(report.from)} has voted for ${value(report.vote.value)}`;
-  return report.vote.value === proposal.value
-    ? phrase`${node} must propose ${adopted}${instead}: ${vote}`
-    : phrase`${node} adopts ${adopted}, although ${vote} in a higher ballot`;
+function beliefPhrase({ proposal, belief }: ChangeOf<'counts' | 'is-told'>, { who, value, nodes }: Telling): Phrase {
+  const takes = phrase`${who('takes', 'take')} ${value(proposal.value)} as chosen`;
+  switch (belief?.type) {
+    case 'counted':
+      return [`${who('counts', 'count')} a quorum of votes`];
+    case 'told':
+      return [`${who('is', 'are')} told the decision`];
+    case 'too-few-votes': {
+      const shortfall = shortfallText(belief.voters, belief.needed, 'vote');
+      return phrase`${takes}, ${nodes.length === 1 ? '' : 'each '}${shortfall}`;
+    }
+    case 'misled':
+      return phrase`${takes}, but no quorum has voted for it`;
+    default:
+      return takes;
+  }
 }
 
-function missingVotesText(ballot: Ballot, { cluster }: ShownRun): string {
+function missingVotesText(proposal: Proposal, { cluster }: ShownRun): string {
   if (cluster.preset === null || cluster.activity === null) return '';
   const { votes, chosenValues } = cluster.activity.decrees.summaryOf(cluster.decree);
-  const count = votes.find(({ proposal }) => compareBallots(proposal.ballot, ballot) === 0)?.voters.length ?? 0;
+  const count = votersAmong(votes, proposal).length;
   const needed = singleDecreeQuorums(cluster.preset.configuration).phase2;
   return chosenValues.length > 0 ? '' : `, which has ${count} of the ${needed} votes that it needs`;
 }

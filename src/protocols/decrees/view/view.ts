@@ -18,7 +18,7 @@ import { readProposal } from './read-proposal.js';
 export const decreesView: ProtocolView = {
   ...plainView,
   news: decreeNews,
-  createNarrator: ({ configuration }) => new DecreeNarrator(configuration),
+  createNarrator: (preset) => new DecreeNarrator(preset),
   createTracker: createDecreeTracker,
   shortNodeText: decreeCellText,
   outcome: decreeOutcome,

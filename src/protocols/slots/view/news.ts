@@ -61,7 +61,7 @@ function changeOf(effect: Effect, record: StepRecord): Change | null {
     }
     case 'propose': {
       const { decree, proposal, adoptedFrom: from } = effect;
-      return { type: from === null ? 'proposes' : 'adopts', decree, proposal, from, wish: null, report: null };
+      return { type: from === null ? 'proposes' : 'adopts', decree, proposal, from, wish: null };
     }
     case 'scout':
       return { type: 'prepares', ballot: effect.ballot, wish: null, beatenBy: null };

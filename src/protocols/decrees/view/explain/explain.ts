@@ -17,6 +17,7 @@ import {
 } from './promises-and-votes.js';
 import { nodeFaultText } from '../../../../faults/grammar/node-fault-kinds.js';
 import { findSentMessage, hasEffect } from '../../../../views/trace/step.js';
+import { noJudgement } from '../../../../views/trace/judgement.js';
 import { explainWrongStep } from './wrong-steps.js';
 import {
   explainDecision,
@@ -34,7 +35,7 @@ import { ignoredReasonWords, messageNoun, shownRefusalWords } from '../../../../
 import { quorumWords } from '../../../../views/words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { labelOf, wordingOf } from '../../../../paxos/configuration.js';
-import { stepSentences } from '../decree-sentences.js';
+import { decreeOf, stepSentences, subjectOf } from '../decree-sentences.js';
 import { type Naming, type EventLogLine, info, standingAlone } from '../../../../views/sentences/sentence.js';
 
 /** Introduces the nodes of a new cluster. */
@@ -61,7 +62,7 @@ export function explainClusterRoles(
 export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, naming: Naming): readonly string[] {
   switch (record.kind) {
     case 'step':
-      return explainStep({ record, statusBefore, ...naming });
+      return explainStep({ record, judgement: statusBefore.judge(record), statusBefore, ...naming });
     case 'process':
       return explainProcessEvent(record, statusBefore, naming);
     case 'refused': {
@@ -84,7 +85,7 @@ export function explainRecord(record: TraceRecord, statusBefore: VotingStatus, n
  * Describes a step or a node fault in the words of the event log. Use it for records that have no explanation, such as
  * the startup election, earlier decrees and planned crashes.
  */
-export function eventLogSentences(record: TraceRecord, naming: Naming): readonly string[] {
+export function eventLogSentences(record: TraceRecord, naming: Naming, judgement = noJudgement): readonly string[] {
   if (record.kind === 'process' && isNodeFaultEvent(record.event))
     return [`${naming.label(record.subject)} ${nodeFaultText(faultOfEvent(record.event))}.`];
   if (record.kind !== 'step') return [];
@@ -93,7 +94,7 @@ export function eventLogSentences(record: TraceRecord, naming: Naming): readonly
   const isElectionTimeout = input.type === 'timer' && input.timer.type === 'election-silence';
   if (isElectionTimeout && effects.length === 1 && hasEffect(record, 'set-timer'))
     return [`${self} has received an election message since the timer was set, so ${self} keeps waiting.`];
-  return stepSentences(record, naming).map(({ text }) => `${self} ${text}.`);
+  return stepSentences(record, { ...naming, judgement }).map(({ text }) => `${self} ${text}.`);
 }
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
@@ -136,7 +137,8 @@ function explainStep(step: StepToExplain): string[] {
       ? [`${self}'s disk was lost, so ${self} may have forgotten promises, and must not vote any more.`]
       : [`${self} ignores the message: ${ignoredReasonWords(refusal.reason, step.ballotText)}.`];
   }
-  const wrongStep = explainWrongStep(step, input);
+  const isPast = (decreeOf(subjectOf(input)) ?? step.statusBefore.decree) !== step.statusBefore.decree;
+  const wrongStep = isPast ? null : explainWrongStep(step);
   if (wrongStep !== null) return wrongStep;
   switch (input.type) {
     case 'boot':
@@ -174,7 +176,9 @@ function explainMessage(step: StepToExplain, from: NodeId, message: Message): st
   const isPast = 'decree' in message && message.decree < step.statusBefore.decree;
   const self = step.label(step.record.node);
   if (isPast) {
-    const sentences = eventLogSentences(step.record, step).map((text) => `In decree ${message.decree}, ${text}`);
+    const sentences = eventLogSentences(step.record, step, step.judgement).map(
+      (text) => `In decree ${message.decree}, ${text}`,
+    );
     return sentences.length > 0
       ? sentences
       : [`In decree ${message.decree}, ${self} receives the ${messageNoun(message.type)} from ${step.label(from)}.`];
@@ -221,12 +225,7 @@ export function explainLastOf(records: readonly TraceRecord[]): readonly string[
   if (run?.kind !== 'run' || last === undefined) return [];
   const { configuration } = run.preset;
   const ballotStatus = new VotingStatus();
-  // Rebuild the state by replaying the records. Steps before the latest decree (Paxos instance) are skipped, except for
-  // node boots.
-  const opened = records.findLastIndex(({ kind }) => kind === 'decree');
-  for (const [index, record] of records.slice(0, -1).entries()) {
-    if (index >= opened || record.kind !== 'step' || record.input.type === 'boot') ballotStatus.fold(record);
-  }
+  for (const record of records.slice(0, -1)) ballotStatus.fold(record);
   const label = (node: Parameters<typeof labelOf>[1]): string => labelOf(configuration, node);
   return explainRecord(last, ballotStatus, { label, ...wordingOf(configuration) });
 }

@@ -1,12 +1,14 @@
 /** Words for explanations: names, ballots and numbers. */
 import type { NodeId } from '../../../../paxos/ballot.js';
 import type { StepRecord } from '../../../../schema/trace.js';
+import type { Judgement } from '../../../../views/trace/judgement.js';
 import type { VotingStatus } from './voting-status.js';
 import { formatList, valueWords } from '../../../../views/words/words.js';
 import type { Naming } from '../../../../views/sentences/sentence.js';
 
 export type StepToExplain = Naming & {
   readonly record: StepRecord;
+  readonly judgement: Judgement;
   /** The state before the step. */
   readonly statusBefore: VotingStatus;
 };

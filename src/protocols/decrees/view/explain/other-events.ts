@@ -65,7 +65,8 @@ function explainNewBallot(step: StepToExplain): string[] {
   const self = step.label(record.node);
   const ballot = step.ballotText(prepare.ballot);
   const asked = receiversOf(step.record, 'prepare');
-  const asking = `${self} picks ballot ${ballot}, which nobody has used yet, and sends a prepare message to`;
+  const unused = step.statusBefore.isPaxosIntact ? ', which nobody has used yet,' : ',';
+  const asking = `${self} picks ballot ${ballot}${unused} and sends a prepare message to`;
   return [`${asking} ${nodeNames(step, asked)} (phase 1). A prepare asks for a promise, but names no value yet.`];
 }
 
@@ -130,8 +131,12 @@ export function explainDecision(
 ): string[] {
   const { record, statusBefore } = step;
   const self = step.label(record.node);
-  if (statusBefore.hasLearned(record.node))
-    return [`${self} already knows this decision, and only sends ${step.label(from)} a confirmation.`];
+  const known = statusBefore.clusterView.nodes.get(record.node)?.decidedProposal?.value;
+  if (known !== undefined) {
+    const isSound = known === proposal.value && (statusBefore.isPaxosIntact || statusBefore.isChosen(known));
+    const belief = isSound ? 'knows this decision' : `believes that ${valueWords(known)} is chosen`;
+    return [`${self} already ${belief}, and only sends ${step.label(from)} a confirmation.`];
+  }
   const own = statusBefore.requestedValues.get(record.node);
   const phase = statusBefore.progressByProposer.get(record.node)?.phase;
   const isAtIt = own !== undefined && own !== proposal.value && phase !== undefined && phase !== 'chosen';
@@ -290,7 +295,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'rejected':
       return `So ${to} will not hear of the higher ballot, and will try again later`;
     case 'decision':
-      return `The value stays chosen, and ${to} can ask for the decision later`;
+      return `${to} can ask for the decision later`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:

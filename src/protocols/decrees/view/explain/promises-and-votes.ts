@@ -1,5 +1,12 @@
 /** Explains the two phases of Paxos: how proposers and acceptors react to each other's messages. */
-import { type Ballot, compareBallots, isSameBallot, type NodeId, type Proposal } from '../../../../paxos/ballot.js';
+import {
+  type Ballot,
+  compareBallots,
+  isSameBallot,
+  isSameProposal,
+  type NodeId,
+  type Proposal,
+} from '../../../../paxos/ballot.js';
 import type { SingleDecreeMessage } from '../../../../paxos/message.js';
 import {
   chosenValuesText,
@@ -8,8 +15,9 @@ import {
   type StepToExplain,
   valueWithSubmitter,
 } from './explanation-words.js';
-import { type BallotProgress, highestProposalInPromises } from './voting-status.js';
-import { formatList, formatQuantity, valueWords } from '../../../../views/words/words.js';
+import type { BallotProgress } from './voting-status.js';
+import type { Offer, Report } from '../../../../views/trace/judgement.js';
+import { formatList, formatQuantity, proposalWords, valueWords } from '../../../../views/words/words.js';
 import { findSentMessage, hasEffect, receiversOf } from '../../../../views/trace/step.js';
 import { hasEvent } from '../../../../views/trace/step-events.js';
 
@@ -49,25 +57,22 @@ export function explainPromise(step: StepToExplain, from: NodeId, { ballot, acce
   if (tally.promisedBy.includes(from)) {
     return [`${self} has counted ${sender}'s promise already: each acceptor counts only once.`];
   }
-  const report = accepted === null ? [] : [{ reporter: from, proposal: accepted }];
-  const now = {
-    ...tally,
-    promisedBy: [...tally.promisedBy, from],
-    proposalsInPromises: [...tally.proposalsInPromises, ...report],
-  };
   if (accepted !== null && hasEffect(step.record, 'preempted')) {
     const vote = `${sender}'s promise reports a vote in the higher ballot ${step.ballotText(accepted.ballot)}`;
     return [`${vote}, so ${self} treats the promise as a rejection.`, explainPreemption(step, tally)];
   }
-  return hasEffect(step.record, 'propose') ? explainProposal(step, now) : explainPromiseCount(step, now, from);
+  const { offer } = step.judgement;
+  return offer === null ? explainPromiseCount(step, tally, from, accepted) : explainProposal(step, offer);
 }
 
 function explainPromiseCount(
   step: StepToExplain,
-  { promisedBy, proposalsInPromises, ballot }: BallotProgress,
+  { promisedBy: earlier, proposalsInPromises, ballot }: BallotProgress,
   from: NodeId,
+  reported: Proposal | null,
 ): string[] {
   const { record, statusBefore } = step;
+  const promisedBy = [...earlier, from];
   const self = step.label(record.node);
   if (promisedBy.length > statusBefore.quorumSize)
     return [`${self} already has a quorum, and does not need ${step.label(from)}'s promise.`];
@@ -80,19 +85,26 @@ function explainPromiseCount(
   const promises = formatQuantity(promisedBy.length, 'promise');
   const senders = nodeNames(step, promisedBy);
   const count = `${self} now has ${promises} (from ${senders}), and needs ${statusBefore.quorumSize} for a quorum.`;
-  const report = proposalsInPromises.find((each) => each.reporter === from);
-  if (report === undefined) return [count];
-  const { proposal } = report;
-  const what =
-    `${step.label(from)} reports a vote for ${valueWords(proposal.value)} ` +
-    `in ballot ${step.ballotText(proposal.ballot)}`;
+  if (reported === null) return [count];
+  const what = reportText(step, { from, vote: reported });
+  if (proposalsInPromises.some(({ vote }) => compareBallots(vote.ballot, reported.ballot) > 0))
+    return [count, `${what}, but another promise has reported a vote in a higher ballot.`];
   const unless = 'unless another promise reports a vote in a higher ballot';
-  return [count, `${what}. So ${self} must propose ${valueWords(proposal.value)}, ${unless}.`];
+  return [count, `${what}. So ${self} must propose ${valueWords(reported.value)}, ${unless}.`];
 }
 
-function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises, ballot }: BallotProgress): string[] {
+const reportText = ({ label, ballotText }: StepToExplain, { from, vote }: Report): string =>
+  `${label(from)} reports a vote for ${proposalWords(vote, ballotText)}`;
+
+function explainProposal(step: StepToExplain, offer: Offer): string[] {
   const { record, statusBefore } = step;
+  const {
+    promisers: promisedBy,
+    reports,
+    proposal: { ballot },
+  } = offer;
   const self = step.label(record.node);
+  if (offer.type === 'unconfirmed') return [`${self} proposes ${proposalWords(offer.proposal, step.ballotText)}.`];
   const noun = promisedBy.length === 1 ? 'a promise' : 'promises';
   const isOwn = promisedBy.length === 1 && promisedBy[0] === record.node;
   const promises = isOwn
@@ -100,8 +112,7 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
     : `${noun} from ${nodeNames(step, promisedBy)}`;
   const quorum = `${self} has a quorum: ${promises}.`;
   const own = statusBefore.requestedValues.get(record.node) ?? null;
-  const highest = highestProposalInPromises(proposalsInPromises);
-  if (highest === null) {
+  if (!('report' in offer)) {
     const free = `${self} is free to propose ${own === null ? 'a value' : valueWords(own)}`;
     if (statusBefore.isPaxosIntact) {
       const none = 'No promise reports a vote, so no value has been chosen in a lower ballot.';
@@ -122,26 +133,19 @@ function explainProposal(step: StepToExplain, { promisedBy, proposalsInPromises,
         `But ${chosen} ${chosenValuesText(statusBefore)} already chosen.${missed}`,
     ];
   }
-  const { proposal, reporter } = highest;
-  const several = proposalsInPromises.length > 1 ? 'Only the vote with the highest ballot matters. ' : '';
-  const tied = proposalsInPromises.filter((report) => isSameBallot(report.proposal.ballot, proposal.ballot));
-  const reporters = nodeNames(
-    step,
-    tied.map((report) => report.reporter),
-  );
-  const who = several === '' ? step.label(reporter) : reporters;
-  const verb = several !== '' && tied.length > 1 ? 'report' : 'reports';
-  const vote = `a vote for ${valueWords(proposal.value)} in ballot ${step.ballotText(proposal.ballot)}`;
-  const rival = tied.find((report) => report.proposal.value !== proposal.value);
-  if (rival !== undefined) {
-    const other = `${step.label(rival.reporter)} reports a vote for ${valueWords(rival.proposal.value)}`;
+  if (offer.type === 'torn') {
+    const other = `${step.label(offer.rival.from)} reports a vote for ${valueWords(offer.rival.vote.value)}`;
     return [
       quorum,
-      `${step.label(reporter)} reports ${vote}, but ${other} in the same ballot.`,
-      `${self} cannot tell which value may already be chosen, and proposes ${valueWords(proposal.value)}.`,
+      `${reportText(step, offer.report)}, but ${other} in the same ballot.`,
+      `${self} cannot tell which value may already be chosen, and proposes ${valueWords(offer.proposal.value)}.`,
     ];
   }
-  const reported = `${several}${who} ${verb} ${vote}.`;
+  const proposal = offer.report.vote;
+  const several = reports.length > 1 ? 'Only the vote with the highest ballot matters. ' : '';
+  const reporters = reports.filter(({ vote }) => isSameProposal(vote, proposal)).map(({ from }) => from);
+  const who = `${nodeNames(step, reporters)} ${reporters.length > 1 ? 'report' : 'reports'}`;
+  const reported = `${several}${who} a vote for ${proposalWords(proposal, step.ballotText)}.`;
   const may = `This value may already be chosen`;
   const value = valueWithSubmitter(step, proposal.value, record.node);
   const notOwn = own === null || own === proposal.value ? '' : ` instead of ${valueWords(own)}`;
@@ -168,7 +172,7 @@ export function explainAccepted(
     return [`${self} has counted ${sender}'s vote already: each acceptor counts only once.`];
   }
   const voters = [...heard, from];
-  if (hasEffect(step.record, 'chosen') || hasEffect(step.record, 'decide')) {
+  if (step.judgement.belief !== null) {
     const names = nodeNames(step, voters);
     const quorum = `a quorum of votes for ${valueWords(proposal.value)} in ballot ${ballot} (from ${names})`;
     const spread = told.length === 0 ? '' : `, and tells ${nodeNames(step, told)}`;
@@ -328,16 +332,15 @@ export function explainAccept(
         `in ballot ${ballot}, and another value in ballot ${step.ballotText(rejection.promised)}.`,
     ];
   }
-  const isVote = hasEvent(step.record, 'accepted');
-  if (!isVote && accepted?.value === proposal.value && isSameBallot(accepted.ballot, proposal.ballot))
-    return [`${self} has already accepted this proposal, and sends the same vote again.`];
+  const { reply } = step.judgement;
+  if (reply?.type === 'repeat') return [`${self} has already accepted this proposal, and sends the same vote again.`];
   const isBelow = promised !== null && compareBallots(proposal.ballot, promised) < 0;
-  if (!isVote && isBelow)
+  if (reply?.type === 'false-vote' && isBelow)
     return [
       `${self} has promised ballot ${step.ballotText(promised)}, and so must reject the lower ballot ${ballot}.`,
       `But ${self} sends a vote for ${valueWords(proposal.value)} anyway, without really accepting this value.`,
     ];
-  if (!isVote) {
+  if (!hasEvent(step.record, 'accepted')) {
     const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
     const what = `${self} accepts ${vote}, but does not write the vote to disk`;
     return [`${what}. After a crash, ${self} would not remember the vote.`, ...explainVoteCount(step, proposal)];
@@ -356,8 +359,7 @@ export function explainAccept(
     const lost = `${self} forgot the promise for ballot ${step.ballotText(forgotten)}`;
     const vote = `${valueWords(proposal.value)} in ballot ${ballot}`;
     const text = isSameBallot(forgotten, proposal.ballot)
-      ? `${self} accepts ${vote}. This vote is allowed, because a vote needs no earlier promise. ` +
-        `So it does no harm here that ${lost}.`
+      ? `${self} accepts ${vote}. The promise that ${self} forgot was for this ballot, and so allows this vote.`
       : `${lost}. So ${self} accepts ${vote}, although that promise forbids votes in lower ballots.`;
     return [text, ...explainVoteCount(step, proposal)];
   }
@@ -422,10 +424,24 @@ function explainVoteCount(step: StepToExplain, proposal: Proposal): string[] {
       `A quorum (${who}) has accepted ${valueWords(value)} in ballot ${ballot}, ` +
         `so ${valueWords(value)} is CHOSEN. But ${earlier}. ` +
         'Agreement is broken: Paxos must choose only one value.',
+      ...others.flatMap((other) => explainBrokenPromises(step, other, statusBefore.votersOf(other))),
+      ...explainBrokenPromises(step, proposal, voters),
     ];
   }
   const isAlone = voters.length === 1;
   const what = `A quorum (${who}) has accepted ${valueWords(value)}${isAlone ? '' : ' in the same ballot'}`;
   const knowledge = isAlone ? '' : ', although no node knows that yet';
   return [`${what}. From this moment, ${valueWords(value)} is CHOSEN${isPaxosIntact ? ' forever' : ''}${knowledge}.`];
+}
+
+/** Names the earlier votes that broke a promise, if the proposal has no quorum without them. */
+function explainBrokenPromises(step: StepToExplain, chosen: Proposal, voters: readonly NodeId[]): string[] {
+  const { brokenPromises, quorumSize } = step.statusBefore;
+  const broken = brokenPromises.filter(({ vote }) => isSameProposal(vote, chosen));
+  if (voters.filter((voter) => !broken.some(({ node }) => node === voter)).length >= quorumSize) return [];
+  const causes = broken.map(
+    ({ node, promised, wasForgotten }) =>
+      `${step.label(node)} ${wasForgotten ? 'forgot' : 'broke'} the promise for ballot ${step.ballotText(promised)}`,
+  );
+  return [`${valueWords(chosen.value)} has a quorum only because ${formatList(causes)}.`];
 }

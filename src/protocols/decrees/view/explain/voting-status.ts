@@ -1,30 +1,25 @@
-/**
- * Tracks the ballots of the current decree (Paxos instance), using the trace of all nodes:
- * - the replies that each proposer has counted
- * - the votes for each proposal
- * - the chosen values
- */
+/** The state of the current decree (Paxos instance) that an explanation can use. No single node can see all of it. */
 import {
   type Ballot,
   compareBallots,
   type Decree,
-  formatBallot,
   isSameBallot,
   type NodeId,
   type Proposal,
 } from '../../../../paxos/ballot.js';
-import type { Message } from '../../../../paxos/message.js';
 import { singleDecreeQuorums } from '../../../../paxos/configuration.js';
 import { quorumsIntersect } from '../../../../paxos/quorum.js';
 import { firstDecree } from '../../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
 import { breaksPaxos } from '../../../../faults/grammar/node-fault-kinds.js';
 import { type ClusterView, isAlive } from '../../../../views/trace/node-view.js';
-import { readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
+import { type ProposalVotes, votersAmong } from '../../../../views/trace/decree-history.js';
+import { DecreeReferee } from '../../../../views/trace/decree-referee.js';
+import { type Judgement, noJudgement, type Report } from '../../../../views/trace/judgement.js';
+import { castVoteOf, readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
+import { findSentMessage } from '../../../../views/trace/step.js';
 import { ClusterFold } from '../../../../views/cluster/cluster-fold.js';
 import { createDecreeTracker } from '../node-steps.js';
-
-export type ProposalInPromise = { readonly reporter: NodeId; readonly proposal: Proposal };
 
 /** The latest ballot of a proposer. */
 export type BallotProgress = {
@@ -32,19 +27,18 @@ export type BallotProgress = {
   readonly phase: 'preparing' | 'accepting' | 'backing off' | 'chosen' | 'over';
   /** The acceptors that promised, in the order in which their promises arrived. */
   readonly promisedBy: readonly NodeId[];
-  readonly proposalsInPromises: readonly ProposalInPromise[];
+  readonly proposalsInPromises: readonly Report[];
   readonly proposal: Proposal | null;
   readonly acceptedBy: readonly NodeId[];
 };
 
-/**
- * A proposal and the acceptors that voted for it, in the order of their votes. A vote counts even if no other node has
- * received it.
- */
-export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
-
-/** Votes are counted per ballot and value, because a broken proposer may use one ballot for two values. */
-const proposalKey = ({ ballot, value }: Proposal): string => `${formatBallot(ballot)} ${value}`;
+/** A vote below a ballot that its acceptor had promised. */
+type BrokenPromise = {
+  readonly node: NodeId;
+  readonly vote: Proposal;
+  readonly promised: Ballot;
+  readonly wasForgotten: boolean;
+};
 
 export class VotingStatus {
   clusterView: ClusterView & { fold(record: TraceRecord): void } = new ClusterFold(createDecreeTracker);
@@ -52,11 +46,6 @@ export class VotingStatus {
   quorumSize = 1;
   promiseQuorumSize = 1;
   decree: Decree = firstDecree;
-  /**
-   * The chosen values. Each of them was accepted by a quorum in one ballot. More than one value means that the protocol
-   * is broken.
-   */
-  chosenProposals: readonly Proposal[] = [];
   /**
    * Whether the assumptions of Paxos have held so far in the trace: all nodes follow the rules, and all disks keep
    * their writes. While this is true, explanations may rely on the guarantees of Paxos, as in "this ballot will never
@@ -73,32 +62,45 @@ export class VotingStatus {
   readonly submitterByValue = new Map<string, NodeId>();
   /** The highest promise that each acceptor has lost, in a restart or by wrongly promising a lower ballot. */
   readonly forgottenPromises = new Map<NodeId, Ballot>();
-  readonly #votesByProposal = new Map<string, ProposalVotes>();
-  /** The votes that each node has received, by node and proposal. */
-  readonly #receivedVotes = new Map<string, readonly NodeId[]>();
+  readonly brokenPromises: BrokenPromise[] = [];
+  #referee: DecreeReferee | null = null;
+
+  /** Each was accepted by a quorum in one ballot. More than one means that the protocol is broken. */
+  get chosenProposals(): readonly Proposal[] {
+    return this.#referee?.history.summaryOf(this.decree).chosenProposals ?? [];
+  }
+
+  /** The votes that were cast, also those that no other node has received. */
+  get #votes(): readonly ProposalVotes[] {
+    return this.#referee?.history.summaryOf(this.decree).votes ?? [];
+  }
+
+  judge(next: StepRecord): Judgement {
+    return this.#referee?.judge(next) ?? noJudgement;
+  }
 
   votersOf(proposal: Proposal): readonly NodeId[] {
-    return this.#votesByProposal.get(proposalKey(proposal))?.voters ?? [];
+    return votersAmong(this.#votes, proposal);
   }
 
   /** Returns the votes for another value in the same ballot. Correct Paxos has no such votes. */
   conflictingVotes({ ballot, value }: Proposal): ProposalVotes | undefined {
-    return [...this.#votesByProposal.values()].find(
-      ({ proposal }) => isSameBallot(proposal.ballot, ballot) && proposal.value !== value,
-    );
+    return this.#votes.find(({ proposal }) => isSameBallot(proposal.ballot, ballot) && proposal.value !== value);
   }
 
   votesReceivedBy(node: NodeId, proposal: Proposal): readonly NodeId[] {
-    return this.#receivedVotes.get(`${node} ${proposalKey(proposal)}`) ?? [];
+    return votersAmong(this.#receivedVotes(node), proposal);
   }
 
   /** The votes that the node has received for the highest ballot of which it has any. */
   newestVotesReceivedBy(node: NodeId): readonly NodeId[] {
-    const heard = [...this.#votesByProposal.values()]
-      .map(({ proposal }) => proposal)
-      .filter((proposal) => this.votesReceivedBy(node, proposal).length > 0);
-    const newest = heard.sort((one, other) => compareBallots(one.ballot, other.ballot)).at(-1);
-    return newest === undefined ? [] : this.votesReceivedBy(node, newest);
+    const byBallot = this.#receivedVotes(node).toSorted((a, b) => compareBallots(a.proposal.ballot, b.proposal.ballot));
+    return byBallot.at(-1)?.voters ?? [];
+  }
+
+  #receivedVotes(node: NodeId): readonly ProposalVotes[] {
+    const view = this.clusterView.nodes.get(node);
+    return view === undefined || !isAlive(view) ? [] : (this.#referee?.votesReceivedBy(node, this.decree) ?? []);
   }
 
   hasLearned(node: NodeId): boolean {
@@ -123,6 +125,7 @@ export class VotingStatus {
     if (record.kind === 'run') {
       this.#clearDecree();
       this.clusterView = new ClusterFold(createDecreeTracker);
+      this.#referee = new DecreeReferee(record.preset);
       this.decree = firstDecree;
       this.submitterByValue.clear();
       this.isPaxosIntact = (record.preset.quirks ?? []).length === 0;
@@ -160,13 +163,19 @@ export class VotingStatus {
     if (promised !== null && others.every((other) => other == null || compareBallots(other, promised) < 0))
       this.forgottenPromises.set(node, promised);
     if (input.type === 'message') this.#foldMessage(node, input.from, record);
+    this.#referee?.fold(record);
+    const opened = this.#referee?.judgement.opened ?? null;
+    // A broken proposer may not store its round.
+    if (opened !== null && findSentMessage(record, 'prepare')?.decree === this.decree)
+      this.#startBallot(node, opened.round);
+    const vote = castVoteOf(record);
+    if (vote?.decree === this.decree) this.#checkVote(node, vote.proposal, promised);
     for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
 
   #foldEvent(node: NodeId, event: StepEvent): void {
     if (event.type === 'submit' && !this.submitterByValue.has(event.value))
       this.submitterByValue.set(event.value, node);
-    if (event.type === 'send') this.#foldSend(node, event.message);
     if (!('decree' in event) || event.decree !== this.decree) return;
     switch (event.type) {
       case 'began-round':
@@ -174,9 +183,6 @@ export class VotingStatus {
         break;
       case 'propose':
         this.#updateProgress(node, { phase: 'accepting', proposal: event.proposal });
-        break;
-      case 'accepted':
-        this.#recordVote(node, event.proposal);
         break;
       case 'preempted':
         this.#updateProgress(node, { phase: 'backing off' });
@@ -188,19 +194,11 @@ export class VotingStatus {
     }
   }
 
-  /**
-   * Detects new ballots and votes from a sent message. This is a fallback for deliberately broken nodes, which may skip
-   * the disk write that we normally rely on.
-   */
-  #foldSend(node: NodeId, message: Message): void {
-    // A deliberately broken acceptor may send a vote without persisting it, so sending counts as voting too.
-    const accepted = this.clusterView.nodes.get(node)?.acceptedProposal ?? null;
-    if (message.type === 'accepted' && message.decree === this.decree && message.proposal === accepted)
-      this.#recordVote(node, accepted);
-    if (message.type !== 'prepare' || message.decree !== this.decree) return;
-    const tally = this.progressByProposer.get(node);
-    if (tally === undefined || !isSameBallot(tally.ballot, message.ballot))
-      this.#startBallot(node, message.ballot.round);
+  #checkVote(node: NodeId, vote: Proposal, remembered: Ballot | null): void {
+    const wasForgotten = remembered === null || compareBallots(remembered, vote.ballot) <= 0;
+    const promised = wasForgotten ? this.forgottenPromises.get(node) : remembered;
+    if (promised !== undefined && compareBallots(promised, vote.ballot) > 0)
+      this.brokenPromises.push({ node, vote, promised, wasForgotten });
   }
 
   #foldMessage(node: NodeId, from: NodeId, { input }: StepRecord): void {
@@ -210,7 +208,7 @@ export class VotingStatus {
     if (message.type === 'request' && !this.requestedValues.has(node)) this.requestedValues.set(node, message.value);
     if (message.type === 'promise' && tally?.phase === 'preparing' && isSameBallot(message.ballot, tally.ballot)) {
       if (tally.promisedBy.includes(from)) return;
-      const reports = message.accepted === null ? [] : [{ reporter: from, proposal: message.accepted }];
+      const reports = message.accepted === null ? [] : [{ from, vote: message.accepted }];
       this.#updateProgress(node, {
         promisedBy: [...tally.promisedBy, from],
         proposalsInPromises: [...tally.proposalsInPromises, ...reports],
@@ -218,9 +216,6 @@ export class VotingStatus {
     }
     if (message.type !== 'accepted') return;
     const { ballot } = message.proposal;
-    const received = this.votesReceivedBy(node, message.proposal);
-    if (!received.includes(from))
-      this.#receivedVotes.set(`${node} ${proposalKey(message.proposal)}`, [...received, from]);
     if (tally === undefined || !isSameBallot(ballot, tally.ballot) || tally.acceptedBy.includes(from)) return;
     this.#updateProgress(node, { acceptedBy: [...tally.acceptedBy, from] });
   }
@@ -237,13 +232,6 @@ export class VotingStatus {
     });
   }
 
-  #recordVote(node: NodeId, proposal: Proposal): void {
-    const voters = [...this.votersOf(proposal).filter((voter) => voter !== node), node];
-    this.#votesByProposal.set(proposalKey(proposal), { proposal, voters });
-    if (voters.length >= this.quorumSize && !this.isChosen(proposal.value))
-      this.chosenProposals = [...this.chosenProposals, proposal];
-  }
-
   #updateProgress(node: NodeId, change: Partial<BallotProgress>): void {
     const tally = this.progressByProposer.get(node);
     if (tally !== undefined) this.progressByProposer.set(node, { ...tally, ...change });
@@ -253,24 +241,12 @@ export class VotingStatus {
   #forgetVolatileState(node: NodeId): void {
     this.progressByProposer.delete(node);
     this.requestedValues.delete(node);
-    for (const key of this.#receivedVotes.keys()) if (key.startsWith(`${node} `)) this.#receivedVotes.delete(key);
   }
 
   #clearDecree(): void {
-    this.chosenProposals = [];
+    this.brokenPromises.length = 0;
     this.progressByProposer.clear();
     this.requestedValues.clear();
-    this.#votesByProposal.clear();
-    this.#receivedVotes.clear();
     this.forgottenPromises.clear();
   }
-}
-
-/** Returns the accepted proposal with the highest ballot in the promises. The proposer must adopt its value. */
-export function highestProposalInPromises(reports: readonly ProposalInPromise[]): ProposalInPromise | null {
-  let highest: ProposalInPromise | null = null;
-  for (const report of reports) {
-    if (highest === null || compareBallots(report.proposal.ballot, highest.proposal.ballot) > 0) highest = report;
-  }
-  return highest;
 }

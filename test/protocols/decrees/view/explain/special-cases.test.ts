@@ -46,7 +46,7 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['../gallery/accept-keeps-promise', 'a3 must reject lower ballots', 'a3 rejects'],
   ['../gallery/accept-keeps-promise', 'a3 has voted in the higher ballot 1.p1', 'has promised the higher'],
   ['../gallery/promises-any-ballot', 'a3 forgot the promise for ballot 1.p1.', 'a3 has promised no higher'],
-  ['../gallery/votes-while-refusing', 'p0 believes that x is chosen', 'p0 KNOWS'],
+  ['../gallery/votes-while-refusing', 'a3 replied "accepted" without voting. p0 concludes too early', 'p0 KNOWS'],
   ['../gallery/wiped-disk-votes', 'a3 must not promise, but promises anyway'],
   ['../gallery/counts-late-promises', 'ballot 1.p0 must not count', 'does not count'],
   ['../gallery/counts-across-ballots', 'l5 needs 2 votes for x in this ballot'],
