@@ -2,6 +2,7 @@
  * Decides whether a run had the outcome that its preset expects, such as "every request is answered". The result is
  * shown on screen and affects the exit code.
  */
+import { getOrAdd } from '../collections/update.js';
 import type { TraceRecord } from '../schema/trace.js';
 import type { Preset } from '../schema/preset.js';
 import {
@@ -10,7 +11,7 @@ import {
   notLearnedReason,
   liveLearners,
 } from '../views/cluster/course-checks.js';
-import { type ClusterView, isNotResponding } from '../views/trace/node-view.js';
+import { type ClusterView, isNotResponding, type NodeView } from '../views/trace/node-view.js';
 import { notRespondingWord } from '../views/words/not-responding.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
 import type { ExpectationState } from './verdict/verdict.js';
@@ -28,6 +29,10 @@ import { PlanProgress } from './plan-progress.js';
 export type ExpectationResult = Omit<ExpectationState, 'state'> & {
   readonly state: ExpectationState['state'] | 'unknown';
 };
+
+/** Whether the run had the outcome that its preset expects. */
+export const isAsExpected = ({ state, hasDisagreement }: ExpectationResult): boolean =>
+  state === 'held' && hasDisagreement !== true;
 
 export type ExpectationFold = {
   fold(record: TraceRecord): void;
@@ -61,7 +66,7 @@ export function createExpectation(sharedView?: ClusterView): ExpectationFold {
       return unmetExpectation(waitText([labelInView(view, left.node)], left), elapsedMs, withinMs);
     }
     if ((outcome === 'answered' || outcome === 'available') && answers !== null)
-      return answers.state(view, view.preset, elapsedMs, withinMs);
+      return withLogsCompared(answers.state(view, view.preset, elapsedMs, withinMs), view);
     if (outcome === 'undecided') return undecidedExpectationState(view, isDecided, elapsedMs, withinMs);
     return decidedExpectationState(view, elapsedMs, withinMs);
   };
@@ -126,7 +131,13 @@ export function expectationOfTruncatedRun(last: ExpectationResult, inTime: Expec
  */
 function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs: number): ExpectationState {
   const { chosenProposal, decidedNodesCount, decisionReceiversCount } = view;
-  if (chosenProposal !== null && decidedNodesCount === decisionReceiversCount && hasLiveLearner(view)) {
+  const isOver = chosenProposal !== null && decidedNodesCount === decisionReceiversCount && hasLiveLearner(view);
+  const disagreement = disagreementText(view);
+  if (disagreement !== null) {
+    if (isOver) return { state: 'held', hasDisagreement: true, text: disagreement };
+    return unmetExpectation(disagreement, elapsedMs, withinMs);
+  }
+  if (isOver) {
     return {
       state: 'held',
       text:
@@ -140,6 +151,33 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
   const share = `${only}${decidedNodesCount} of the ${decisionReceiversCount}`;
   const known = `${share} running learners and clients ${decidedNodesCount === 1 ? 'knows' : 'know'} the decision`;
   return unmetExpectation(known, elapsedMs, withinMs);
+}
+
+/** Says who has which value, if more than one was decided in the current decree. Otherwise returns null. */
+function disagreementText({ nodes, chosenProposal }: ClusterView): string | null {
+  const values = new Set(chosenProposal === null ? [] : [chosenProposal.value]);
+  for (const { decidedProposal } of nodes.values()) if (decidedProposal !== null) values.add(decidedProposal.value);
+  if (values.size < 2) return null;
+  const [first, ...others] = [...values].map((value) => {
+    const holders = [...nodes.values()].filter(({ decidedProposal }) => decidedProposal?.value === value);
+    if (holders.length === 0) return `${value} was decided first`;
+    return `${formatList(holders.map(({ label }) => label))} ${holders.length === 1 ? 'has' : 'have'} ${value}`;
+  });
+  return `${first}, but ${others.join(', and ')}`;
+}
+
+/** Replicas that have applied the same number of slots may have applied different commands. */
+function withLogsCompared(answered: ExpectationState, { nodes }: ClusterView): ExpectationState {
+  if (answered.state !== 'held') return answered;
+  const firstBySlot = new Map<number, NodeView>();
+  for (const node of nodes.values()) {
+    if (node.replica?.lastAppliedSlot == null || node.replica.historyDigest === null) continue;
+    const first = getOrAdd(firstBySlot, node.replica.lastAppliedSlot, () => node);
+    if (first.replica?.historyDigest === node.replica.historyDigest) continue;
+    const text = `${answered.text}, but ${first.label} and ${node.label} have applied different commands`;
+    return { ...answered, hasDisagreement: true, text };
+  }
+  return answered;
 }
 
 function undecidedExpectationState(

@@ -308,3 +308,9 @@ test('a search warns once of each setting that it does not follow, and not in it
   ]);
   expect(stdout).not.toContain('skip-slot');
 });
+
+test('the closing lines of a run with two values say who has which', async () => {
+  const { code, stdout } = await runHere('sim', 'run2', '--seed', '11', '--quirk', 'skips-prepare');
+  expect(stdout).toMatch(/^the outcome is not as expected: p0, .* have 230, but p2, l10 and c15 have 232$/m);
+  expect(code).toBe(1);
+});

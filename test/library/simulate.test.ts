@@ -82,3 +82,15 @@ test('random faults warn once that they choose the storage themselves', () => {
   for (const seed of [1, 2]) simulate({ preset, seed, faults: 'random' });
   expect(process.emitWarning).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"storage"'), 'PaxosWarning');
 });
+
+test('the expectation does not hold if two nodes have different values', () => {
+  const preset = {
+    title: 'skips-prepare',
+    quirks: ['skips-prepare'],
+    nodes: { proposers: 2, acceptors: 3, learners: 1 },
+    clients: [{ value: 1 }, { value: 2, proposer: 1 }],
+  };
+  const isSplit = (seed: number): boolean => /, but .* ha(s|ve) \d$/.test(simulate({ preset, seed }).expectation.text);
+  const seed = Array.from({ length: 30 }, (_, each) => each).find(isSplit) ?? expect.fail('no seed has two values');
+  expect(simulate({ preset, seed }).expectation.holds).toBe(false);
+});

@@ -165,6 +165,8 @@ export type ExpectationState = {
   readonly why?: string | null;
   /** Repeats the run's warnings. They are given as the reason for a failure only if no other is known. */
   readonly warnings?: string;
+  /** Set if nodes have different decisions. The state is then 'held' once nobody waits, so that the run ends. */
+  readonly hasDisagreement?: true;
   /** One sentence about the result so far. */
   readonly text: string;
 };

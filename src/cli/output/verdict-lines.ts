@@ -1,5 +1,5 @@
 /** The verdict of a run, as lines of text and as an exit code. */
-import { noReasonFoundText } from '../../checker/expectation.js';
+import { isAsExpected, noReasonFoundText } from '../../checker/expectation.js';
 import { assumedLines, unclaimedFaults, type Verdict, type Violation } from '../../checker/verdict/verdict.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { printable } from '../../views/words/printable.js';
@@ -60,7 +60,7 @@ export function printResult(verdict: Verdict, result: FinalResult, seedText: str
       ...(verdict.limits ?? []),
       ...(result.checks ?? []).map((check) => courseCheckText(check, result)),
       // After a violation, do not print "the outcome is as expected". It would read like a success.
-      verdict.state === 'violated' && result.expectation.state === 'held'
+      verdict.state === 'violated' && isAsExpected(result.expectation)
         ? result.expectation.text
         : expectationText(result),
       ...reason,
@@ -105,10 +105,11 @@ function courseCheckText({ name, state, text }: LearnerOutputCheck, result: RunR
   return `${name}: ${state === 'OK' ? 'OK' : 'Failed!'} (${text})`;
 }
 
-function expectationText({ expectation: { state, text }, isSavedEarly }: RunResult): string {
+function expectationText({ expectation, isSavedEarly }: RunResult): string {
+  const { state, text } = expectation;
   if (isSavedEarly === true) return `the outcome was still open: ${text}`;
   if (state === 'unknown') return `the final outcome is unknown: ${text}`;
-  return `the outcome is ${state === 'held' ? 'as expected' : 'not as expected'}: ${text}`;
+  return `the outcome is ${isAsExpected(expectation) ? 'as expected' : 'not as expected'}: ${text}`;
 }
 
 /** Prints lines on stdout, or on stderr if stdout is used for the trace. */

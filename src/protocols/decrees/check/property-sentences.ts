@@ -14,7 +14,7 @@ export const decreePropertySentences = {
     'the value from the highest ballot',
   'chosen-means-quorum': 'no proposer treated a value as chosen before a quorum had accepted it in one ballot',
   'learned-means-chosen': 'every learned value was chosen',
-  progress: 'every running learner and client learned the decision',
+  progress: 'every running learner and client learned a value',
 } as const satisfies PropertySentences;
 
 export const decreePropertyNames = Object.keys(
