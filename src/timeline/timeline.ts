@@ -253,6 +253,11 @@ export class Timeline {
     };
   }
 
+  /** The verdict at the newest event, without an explanation of what blocks the cluster. */
+  get newestVerdict(): Verdict {
+    return this.#judge.verdict({ isExplained: false });
+  }
+
   /** Returns the next or previous event with a milestone, or null if there is none. */
   nextMilestone(from: number, direction: -1 | 1): number | null {
     const next = this.#milestoneEvents.findIndex((event) => event > from);

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../src/sim/scenario/verdict.js';
+import { verdictSegment } from '../../src/tui/panes/header.js';
 import { headlineOf } from '../../src/tui/picture/headline.js';
 import { Store } from '../../src/tui/store.js';
 import { momentExamplesOf } from '../../src/views/diagram/moments.js';
@@ -41,6 +42,18 @@ repeatTest(bugs)('n and N visit all violations of %s, and their count stays the 
   }
   press('N');
   expect(store.state.evidence?.index).toBe(violations.length - 1);
+});
+
+test('in the past, v opens the violation that the first row names, which stays there beside its evidence', () => {
+  const { store, press, violations } = open('forgets-promise');
+  expect(violations[0]?.property).toBe('agreement');
+  while (store.facts.verdict.violations[0]?.property === 'agreement') press('left');
+  expect(verdictSegment(store.facts).words).toBe('VIOLATED promise-monotone');
+  const [named] = store.facts.verdict.violations;
+  press('v');
+  expect(store.state.overlay).toEqual({ type: 'violation', index: violations.indexOf(named ?? expect.fail()) });
+  press('enter');
+  expect(verdictSegment(store.facts).words).toBe('VIOLATED promise-monotone');
 });
 
 test.each(bugs)('no violation of %s is listed twice', (bug) => {

@@ -1,6 +1,6 @@
 /** Key bindings that explain a decision, show the evidence for a violation, or step through a lecture's text. */
 import { type Decree, decreeNumber, type NodeId } from '../../paxos/ballot.js';
-import type { Violation } from '../../checker/verdict/verdict.js';
+import { sortAgreementFirst, type Violation } from '../../checker/verdict/verdict.js';
 import { currentLayout } from '../panes/layout.js';
 import { decisionUnitIn, decreeOfViolation, nodeOf, type RunFacts } from '../state/facts.js';
 import type { Direction } from '../state/list-window.js';
@@ -103,10 +103,18 @@ export const violationKey: KeySection = {
   ],
 };
 
-function showNextViolation(state: State, { verdict }: RunFacts): Transition {
+function showNextViolation(state: State, facts: RunFacts): Transition {
   const { overlay } = state;
-  const index = overlay?.type === 'violation' ? (overlay.index + 1) % Math.max(1, verdict.violations.length) : 0;
+  const count = Math.max(1, facts.verdict.violations.length);
+  const index = overlay?.type === 'violation' ? (overlay.index + 1) % count : indexOfNamedViolation(facts);
   return transitionTo({ ...state, overlay: { type: 'violation', index } });
+}
+
+/** The first row names a violation up to the viewed event, while the page counts those of the whole run. */
+function indexOfNamedViolation({ verdict, playState, events }: RunFacts): number {
+  const named = playState?.verdict.property ?? verdict.violations[0]?.property;
+  const index = sortAgreementFirst(events.newestVerdict).violations.findIndex(({ property }) => property === named);
+  return Math.max(0, index);
 }
 
 /** Returns the reason why no decision can be explained now, or null if one can. */

@@ -1,6 +1,7 @@
 /** Two kinds of guided walkthrough: a lecture, and the evidence for a violation. Only the q key ends a lecture. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { sortAgreementFirst } from '../../../src/checker/verdict/verdict.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
@@ -120,7 +121,11 @@ test.each(['forgets-promise', 'applies-over-holes', 'counts-votes-without-digest
     const replay = replayScenario(readFileSync(`gallery/${bug}.txt`, 'utf8'), createMachine);
     if (!replay.ok) expect.fail(replay.reason);
     const feed = feedOf([...replay.trace, endRecordOf(replay.trace)]);
-    const run = factsOf(feed, { kind: 'recorded', endReason: 'over' });
+    const run = factsOf(feed, {
+      kind: 'recorded',
+      endReason: 'over',
+      verdict: sortAgreementFirst(feed.judge.verdict()),
+    });
     const [violation] = run.verdict.violations;
     const keys = ['v', 'enter', 'enter'].map((name) => ({ type: 'key', name, text: null }) as const);
     const states = [{ ...initialState({ entries: [], columns: 100, rows: 30, nowMs: 0 }), screen: 'run' } as State];
