@@ -151,13 +151,13 @@ export function showVerdict(moment: PastMoment, story: RunStory, row: number | n
     worst === undefined || whole.lostDisks === undefined ? '' : `In this run, ${whole.lostDisks}.`,
   );
   elementById('warning').className = verdict.state;
+  const [doubt] = worst === undefined && !hidesFuture ? verdict.unknown : [];
   fill(
     'warning',
-    worst === undefined
-      ? verdict.unknown.slice(0, hidesFuture ? 0 : 1).map((reason) => `The verdict is unknown: ${reason}.`)
-      : happened.length > 0
-        ? []
-        : [`This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')],
+    doubt === undefined ? [] : `The verdict is unknown: ${doubt}.`,
+    worst === undefined || happened.includes(worst)
+      ? []
+      : [`This run violates ${worst.property}: ${worst.text}. `, button('go there', { key: 'v' }, 'v')],
   );
   fill(
     'judged',

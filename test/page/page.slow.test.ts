@@ -160,6 +160,18 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(await shown('cause')).toMatch(/^This page cannot be opened/);
   });
 
+  test('a page with two values says so on opening, also after an earlier violation', async () => {
+    await start(['sim', 'run2', '--seed', '11', '--quirk', 'skips-prepare', '--record', file('two.ndjson')]).exit;
+    await run('export', file('two.ndjson'), '--as', 'html', '--out', file('two.html'));
+    await open(file('two.html'));
+    expect(await shown('evidence')).toMatch(/^safe-at/);
+    expect(await shown('warning')).toMatch(/^This run violates agreement: .*230 and 232/);
+    expect(await shown('teaches')).toBe('');
+    await tab.keyboard.press('v');
+    expect(await shown('evidence')).toMatch(/^agreement/);
+    expect(await shown('warning')).toBe('');
+  });
+
   test('lost disks are named before any violation', async () => {
     const wipes = ['a1', 'a2', 'a3'].map((node) => `{ at: 1s, restart: ${node}, wipe: true }`);
     const preset = {
@@ -303,7 +315,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   });
 
   test.each([
-    ['run3', '', [], /✓ every running learner and client learned the decision$/],
+    ['run3', '', [], /✓ every running learner and client learned a value$/],
     ['run3', '', ['h'], /was chosenprogress is not judged: the run has not ended yet$/],
     ['votes', '', [], /was chosenprogress is not judged: the run has not ended yet$/],
     ['counted', '', [], /not checked: every client got an answer/],

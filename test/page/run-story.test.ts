@@ -3,11 +3,13 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { textDiagramOf } from '../../src/cli/output/export-text.js';
-import { openingRowOf, runStoryOf } from '../../src/page/run-story.js';
+import { nextViolationRow, openingRowOf, runStoryOf, subtitleOf } from '../../src/page/run-story.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { readRecording } from '../../src/recording/read.js';
+import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
-import { runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
+import { withBugs } from '../../src/sim/gallery/broken-versions.js';
+import { runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
 import { actingNodeNames, shortRowSentence } from '../../src/views/diagram/row-text.js';
 import { formatSeconds } from '../../src/views/words/words.js';
 import { repeatTest } from '../repeats.js';
@@ -90,4 +92,32 @@ test('a part of a run has only its own captions', async () => {
   const story = runStoryOf(records, { fromMs: second?.atMs, changedAtEvent: third?.event });
   expect(story.captions.map(({ number }) => number)).toEqual([2, 3]);
   expect(openingRowOf(story)).toBe(story.captions[0]?.row);
+});
+
+function storyOf(preset: Preset) {
+  const records: TraceRecord[] = [];
+  runPreset({ preset, seed: 11, createMachine, onRecord: (record) => records.push(record) });
+  return runStoryOf(records);
+}
+
+test('v goes to a violation of agreement first, and with a hidden future only to what has happened', async () => {
+  const story = storyOf(withBugs(await presetNamed('run2'), ['skips-prepare']));
+  const rowsOf = (name: string): readonly number[] =>
+    story.verdict.violations.filter(({ property }) => property === name).map(story.rowOfViolation);
+  const [unsafe = -1] = rowsOf('safe-at');
+  const [first = -1, second] = rowsOf('agreement');
+  expect(unsafe).toBeLessThan(first);
+  expect(nextViolationRow(story, 0)).toBe(first);
+  expect(nextViolationRow(story, first)).toBe(second);
+  expect(nextViolationRow(story, story.rows.length - 1)).toBe(first);
+  expect(nextViolationRow(story, unsafe, { hidesFuture: true })).toBe(unsafe);
+  expect(nextViolationRow(story, 0, { hidesFuture: true })).toBeNull();
+});
+
+test('a violated run has a subtitle only if its preset was written for it', async () => {
+  const preset = await presetNamed('run2');
+  expect(subtitleOf(storyOf(preset))).toBe(preset.teaches);
+  expect(subtitleOf(storyOf(withBugs(preset, ['skips-prepare'])))).toBe('');
+  const written = storyOf({ ...preset, quirks: ['skips-prepare'], teaches: 'Two values can win.' });
+  expect([written.verdict.state, subtitleOf(written)]).toEqual(['violated', 'Two values can win.']);
 });
