@@ -43,6 +43,11 @@ describe('the gallery', () => {
     expect(stdout).toContain('VIOLATED safe-at: p2 proposes x in ballot 1.p2');
   });
 
+  test("says once that the transcript is the nodes' own account", async () => {
+    const { stdout } = await runHere('gallery', 'small-phase-2-quorum', '--headless');
+    expect(stdout.match(/their own account/g)).toHaveLength(1);
+  });
+
   test('says why a stalled run is undecided, and how far its ballot got', async () => {
     const { stdout } = await runHere('gallery', 'never-asks-itself', '--headless');
     expect(stdout).toContain('Why: Amy waits for a decision');

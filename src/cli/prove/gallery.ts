@@ -63,12 +63,18 @@ export async function showBrokenVersion(
     printLines([
       ...introductionLines(brokenVersion),
       '',
+      ...indentText(ownAccountText, reportColumns()),
+      '',
       ...scenario.trimEnd().split('\n'),
       '',
       ...evidenceLines(trace, answer),
     ]);
   return answer.violations.length > 0 ? exitCodes.propertyViolated : exitCodes.success;
 }
+
+const ownAccountText =
+  'Below each command, the nodes give their own account. A broken node may report "has votes from a quorum" ' +
+  "when it has not. The checker's evidence follows at the end.";
 
 const brokenVersionJson = ({ name, sentence, breaks, known }: BrokenVersion) => ({ name, sentence, breaks, known });
 
