@@ -97,6 +97,6 @@ test('the examples of :goto come from the run', () => {
 });
 
 test('the sentence about a no-op does not invent a membership change', () => {
-  const texts = open('proposes-over-reports').feed.eventLog.lines.map(({ text }) => text);
+  const texts = open('forgets-mark').feed.eventLog.lines.map(({ text }) => text);
   expect(texts).toContain('fills slots 0-1 with no-ops');
 });

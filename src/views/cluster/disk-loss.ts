@@ -8,6 +8,7 @@ import {
   type LogClusterView,
   type NodeView,
 } from '../trace/node-view.js';
+import { lacksRule } from './lacks-rule.js';
 
 export type DiskLoss = {
   /** The nodes that have lost their say with their disks. */
@@ -68,8 +69,8 @@ function isQuorum(left: readonly NodeView[], configuration: ClusterLayout, { log
 
 /** Whether the list of members has served an election, is on one of these nodes or on its way, or can be made anew. */
 function mayKnowMembers(kept: readonly NodeView[], { preset, activity, logView }: ClusterView): boolean {
-  // Counts do not show the configurations.
-  if (preset?.trace === 'counters' || preset?.quirks?.includes('founds-twice') === true) return true;
+  // Counts do not show the configurations, and a broken replica may make a list that a correct one may not.
+  if (preset?.trace === 'counters' || lacksRule(preset)) return true;
   // A list that has been made may be on its way unseen.
   const seesMessages = activity !== null && preset?.trace !== 'decisions';
   if (logView?.ballot != null || (!seesMessages && logView?.configurations[0] !== undefined)) return true;

@@ -10,7 +10,7 @@ import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 import { readDisk, readEffect, readFact, type ReportedEvent } from './step-events.js';
 
-/** The value that was proposed for a slot in one ballot. */
+/** A value that was proposed for a slot in one ballot. Only a broken Paxos has two values in one ballot. */
 export type SlotProposal = {
   readonly ballot: Ballot;
   /** The text of the batch; null if only its digest was reported. */
@@ -179,7 +179,9 @@ class SlotsFold implements UpdatableSlotsView {
 
   #propose(slot: number, told: Omit<SlotProposal, 'acceptedBy'>, by: NodeId | null, atMs: number): void {
     this.#updateSlot(slot, atMs, (view) => {
-      const known = view.proposals.find(({ ballot }) => compareBallots(ballot, told.ballot) === 0);
+      const known = view.proposals.find(
+        ({ ballot, digest }) => digest === told.digest && compareBallots(ballot, told.ballot) === 0,
+      );
       const proposal: SlotProposal = {
         ballot: told.ballot,
         digest: told.digest,
@@ -295,6 +297,21 @@ export function currentProposal({ proposals, decision }: SlotView): SlotProposal
   if (found !== undefined) return { ...found, value: found.value ?? value };
   return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, acceptedBy: [] };
 }
+
+/** The members that have voted. voters.length < needed */
+export type VoteShortage = { readonly voters: readonly NodeId[]; readonly needed: number };
+
+/** Returns null if the members among `voters` are a quorum. */
+export function voteShortage(
+  voters: readonly NodeId[],
+  { members, quorums }: MemberConfiguration,
+): VoteShortage | null {
+  const counted = members.map(({ node }) => node).filter((node) => voters.includes(node));
+  return counted.length < quorums.phase2 ? { voters: counted, needed: quorums.phase2 } : null;
+}
+
+/** Whether the slot may have had proposals that `proposals` no longer lists. */
+export const mayHaveDroppedProposals = ({ proposals }: SlotView): boolean => proposals.length === proposalsMax;
 
 /**
  * Returns the node that owns the ballot. `ballot.node` is a member id, which changes each time a node is added again:

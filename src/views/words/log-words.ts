@@ -101,3 +101,11 @@ export function workloadWords(workload: Workload): string {
   const many = operations === null ? '' : `${operations} operations, `;
   return `${many}${outstanding} at a time, ${bytes} bytes each, ${readsPercent}% reads`;
 }
+
+export const voteShortageText = ({
+  voters,
+  needed,
+}: {
+  readonly voters: readonly unknown[];
+  readonly needed: number;
+}): string => (needed === 1 ? 'no vote of a member' : `${voters.length} of the ${needed} votes that it needs`);

@@ -13,7 +13,7 @@ import {
   voteSentences,
 } from '../../slots/view/slot-sentences.js';
 import {
-  infoOnce,
+  knownMembersSentence,
   leadershipSentence,
   type LogSentenceContext,
   recoveredLogWords,
@@ -97,13 +97,13 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
     case 'ignored':
       return leadershipSentence(effect, logContext);
     case 'configured': {
-      const { number, members, quorums } = effect.configuration;
+      const { members, quorums } = effect.configuration;
       const names = formatNodes(
         members.map((member) => member.node),
         logContext.label,
       );
-      const text = `knows that the acceptors are ${names} (a quorum needs ${quorums.phase2} of them)`;
-      return infoOnce(logContext.logTracker, text, `configuration ${number}`);
+      const who = `the acceptors are ${names} (a quorum needs ${quorums.phase2} of them)`;
+      return knownMembersSentence(who, effect.configuration, logContext.logTracker);
     }
     default:
       return null; // These effects are routine, or the sentence about the whole step covers them.
@@ -136,5 +136,6 @@ function acknowledgedValuesSentence({ record, logTracker }: LogSentenceContext):
   const [first] = answers;
   if (first === undefined) return null;
   const values = staged(summaryOf(contentsOfAnswers(first.session, answers, logTracker)), 'decided');
-  return ownWork(phrase`learns that ${values} ${answers.length === 1 ? 'is' : 'are'} decided`);
+  const learns = logTracker.lacksRule ? 'is told' : 'learns';
+  return ownWork(phrase`${learns} that ${values} ${answers.length === 1 ? 'is' : 'are'} decided`);
 }

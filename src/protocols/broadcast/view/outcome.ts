@@ -13,6 +13,7 @@ import { formatList, formatThousands } from '../../../views/words/words.js';
 import { leadershipOutcomes, unansweredOutcome } from '../../slots/view/outcome.js';
 import { textOfBytes } from '../../../paxos/encoding/value-bytes.js';
 import { tolerableAcceptorFailures } from './split-brain.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 /** The number of learned values, the leader, and the checks of the learners' output. */
 export function broadcastOutcome(run: ShownRun): RunOutcome {
@@ -22,10 +23,10 @@ export function broadcastOutcome(run: ShownRun): RunOutcome {
 
 /**
  * Warns if wiping one more acceptor could cause a split brain. A cluster that was started with a bare quorum cannot
- * even spare an acceptor that keeps its disk, so that is said instead.
+ * even spare an acceptor that keeps its disk, so that is said instead. Neither is known of a broken Paxos.
  */
 function noSpareOutcomes({ cluster }: ShownRun): readonly Outcome[] {
-  if (tolerableAcceptorFailures(cluster) !== 0) return [];
+  if (lacksRule(cluster.preset) || tolerableAcceptorFailures(cluster) !== 0) return [];
   const acceptors = [...cluster.nodes.values()].filter(({ roles }) => roles.includes('acceptor'));
   if (acceptors.length === cluster.logView?.settings.quorums.phase2)
     return [{ text: `every quorum needs ${formatList(acceptors.map(({ label }) => label))}`, tone: 'warn' }];

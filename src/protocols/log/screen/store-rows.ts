@@ -8,12 +8,13 @@ import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { NodeId } from '../../../paxos/ballot.js';
 import { type Span, span, valueSpan } from '../../../tui/picture/model.js';
 import { shortOperation, wholeOperation } from '../../../views/words/log-words.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 const storeRowsMax = 200;
 
 export function storeRows({ lastAppliedSlot }: ReplicaView, facts: RunFacts): readonly PageRow[] {
   const { app } = logViewOf(facts).settings;
-  const store = storeAfter(lastAppliedSlot, { slots: facts.slots, app, bugs: facts.cluster.preset?.quirks ?? [] });
+  const store = storeAfter(lastAppliedSlot, { slots: facts.slots, app, isBroken: lacksRule(facts.cluster.preset) });
   if (store.kind !== 'known') return [pageRow('store', `unknown: ${unknownStoreText(store, facts)}`)];
   const texts = store.entries.slice(0, storeRowsMax).map(([name, value]) => `${name} = ${shortOperation(value)}`);
   const more = store.entries.length - texts.length;
@@ -33,7 +34,7 @@ export function storeFootnote(node: NodeId, { lastAppliedSlot }: ReplicaView, fa
   if (app === 'chat' || app === 'custom' || lastAppliedSlot === null || lastAppliedSlot >= footnoteSlotsMax) return [];
   const store = storeAfter(
     lastAppliedSlot,
-    { slots: facts.slots, app, bugs: facts.cluster.preset?.quirks ?? [] },
+    { slots: facts.slots, app, isBroken: lacksRule(facts.cluster.preset) },
     node,
   );
   if (store.kind !== 'known' || store.entries.length === 0 || store.entries.length > footnoteEntriesMax) return [];

@@ -1,8 +1,9 @@
-/** The newest slot of a log that is chosen or decided. */
+/** The newest slot of a log that is chosen or decided. A broken node's decision counts only if it has its votes. */
 import { storedAsText } from '../../../paxos/encoding/value-bytes.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import {
   chosenState,
+  conflictState,
   type DecidingRun,
   decidedState,
   type Outcome,
@@ -10,18 +11,29 @@ import {
   rateOutcome,
   undecidedState,
 } from '../../../views/cluster/outcome.js';
-import type { LogClusterView } from '../../../views/trace/node-view.js';
-import { currentProposal, type SlotProposal, type SlotView } from '../../../views/trace/slots.js';
-import { briefBatchWords } from '../../../views/words/log-words.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
+import {
+  currentProposal,
+  mayHaveDroppedProposals,
+  type SlotProposal,
+  type SlotView,
+  type VoteShortage,
+  voteShortage,
+} from '../../../views/trace/slots.js';
+import { briefBatchWords, voteShortageText } from '../../../views/words/log-words.js';
 import { formatThousands } from '../../../views/words/words.js';
 import { leadershipOutcomes } from '../../slots/view/outcome.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 const nobodyKnows: Outcome = { text: 'nobody knows yet', tone: 'plain', isFleeting: true };
 
 export function logOutcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome {
   const { slots } = run;
   const last = slots.lastSlot ?? -1;
+  const isDoubted = seesAllVotes && lacksRule(run.cluster.preset);
+  let shortage: readonly Outcome[] = [];
   const notesAbove = (slot: number): readonly Outcome[] => [
+    ...shortage,
     ...leadershipOutcomes(run),
     openSlotsOutcome(last - slot),
     rateOutcome(run),
@@ -29,26 +41,46 @@ export function logOutcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome 
   for (let slot = last; slot >= slots.firstSlot; slot--) {
     const view = slots.slotAt(slot);
     if (view === null) continue;
-    if (view.decision !== null)
-      return { state: decidedState(valuesOf(currentProposal(view))), slot, notes: notesAbove(slot) };
-    const [chosen] = seesAllVotes ? valuesOf(chosenProposal(view, logViewOf(run))) : [];
+    const configuration = logViewOf(run).configurations.findLast(({ from }) => from <= slot);
+    const decided = view.decision === null ? [] : valuesOf(currentProposal(view));
+    const missing = isDoubted ? shortageOfDecision(view, configuration) : null;
+    if (view.decision !== null && missing === null)
+      return { state: decidedState(decided), slot, notes: notesAbove(slot) };
+    const [chosen] = seesAllVotes ? valuesOf(chosenProposal(view, configuration)) : [];
+    if (chosen !== undefined && missing !== null)
+      return { state: conflictState([chosen, ...decided]), slot, notes: [] };
     if (chosen !== undefined) return { state: chosenState(chosen), slot, notes: [nobodyKnows, ...notesAbove(slot)] };
+    if (missing !== null && shortage.length === 0) shortage = [shortageOutcome(slot, missing)];
   }
-  return { state: undecidedState(seesAllVotes), notes: [...leadershipOutcomes(run), rateOutcome(run)] };
+  return { state: undecidedState(seesAllVotes), notes: [...shortage, ...leadershipOutcomes(run), rateOutcome(run)] };
 }
 
 /** A summary trace has only digests. */
 const valuesOf = (proposal: SlotProposal | null): readonly string[] =>
   proposal?.value == null ? [] : [briefBatchWords(proposal.value, storedAsText, 'command')];
 
-function chosenProposal({ slot, proposals }: SlotView, { configurations }: LogClusterView): SlotProposal | null {
-  const configuration = configurations.findLast(({ from }) => from <= slot);
-  if (configuration === undefined) return null;
-  const { members, quorums } = configuration;
-  const hasQuorum = ({ acceptedBy }: SlotProposal): boolean =>
-    members.filter(({ node }) => acceptedBy.includes(node)).length >= quorums.phase2;
-  return proposals.find(hasQuorum) ?? null;
+const chosenProposal = ({ proposals }: SlotView, configuration?: MemberConfiguration): SlotProposal | null =>
+  (configuration && proposals.find(({ acceptedBy }) => voteShortage(acceptedBy, configuration) === null)) ?? null;
+
+/** What the decided value lacks in its best ballot. Null if there is no decision, or the value may be chosen. */
+function shortageOfDecision(view: SlotView, configuration?: MemberConfiguration): VoteShortage | null {
+  const { decision, proposals } = view;
+  if (decision === null || configuration === undefined || mayHaveDroppedProposals(view)) return null;
+  let best = voteShortage([], configuration);
+  for (const { digest, acceptedBy } of proposals) {
+    if (digest !== decision.digest) continue;
+    const shortage = voteShortage(acceptedBy, configuration);
+    if (shortage === null) return null;
+    if (shortage.voters.length > (best?.voters.length ?? 0)) best = shortage;
+  }
+  return best;
 }
+
+const shortageOutcome = (slot: number, shortage: VoteShortage): Outcome => ({
+  text: `the decision in slot ${slot} has ${voteShortageText(shortage)}`,
+  tightText: `only ${shortage.voters.length} of ${shortage.needed} votes`,
+  tone: 'warn',
+});
 
 const openSlotsOutcome = (count: number): Outcome => ({
   text: count === 0 ? '' : count === 1 ? '1 slot is open' : `${formatThousands(count)} slots are open`,

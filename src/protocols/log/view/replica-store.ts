@@ -3,7 +3,6 @@ import type { NodeId, Slot } from '../../../paxos/ballot.js';
 import { parseFields, parsePairs } from '../../../paxos/encoding/base-36.js';
 import { createExecutor, type Executor, executeBatch } from '../core/state-machine.js';
 import type { AppName } from '../../../paxos/settings/app.js';
-import type { BugName } from '../../../paxos/bugs.js';
 import { type SlotsView, decidedBatchAt } from '../../../views/trace/slots.js';
 import { hasCodeOf } from '../core/apps/custom.js';
 
@@ -27,11 +26,11 @@ const replays = new WeakMap<SlotsView, Map<NodeId | null, Replay>>();
 /** @param replica Replicas that are in sight together are at different slots, so each has a computation of its own. */
 export function storeAfter(
   lastSlot: Slot | null,
-  { slots, app, bugs }: { readonly slots: SlotsView; readonly app: AppName; readonly bugs: readonly BugName[] },
+  { slots, app, isBroken }: { readonly slots: SlotsView; readonly app: AppName; readonly isBroken: boolean },
   replica: NodeId | null = null,
 ): ReplicaStore {
   if (!hasCodeOf(app)) return { kind: 'no-code' };
-  if (bugs.length > 0) return { kind: 'broken' };
+  if (isBroken) return { kind: 'broken' };
   const end = (lastSlot ?? -1) + 1;
   const ofSlots = replays.get(slots) ?? new Map<NodeId | null, Replay>();
   const kept = ofSlots.get(replica);

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../paxos/ballot.js';
 import { formatBallotIn, type ShownRun } from '../../../views/cluster/node-cells.js';
 import { labelIn } from '../../../views/cluster/outcome.js';
 import type { Arrival } from '../../../views/trace/news.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 type Parties = {
   readonly receivers: readonly NodeId[];
@@ -17,7 +18,7 @@ type Parties = {
 /** Returns null for a message whose name says it all. */
 export function arrivalText({ message, sent }: Arrival, parties: Parties, run: ShownRun): string | null {
   const { receivers, senderCount, names, from, inSlot } = parties;
-  const { leader } = run.cluster;
+  const { leader, preset } = run.cluster;
   const form = (one: string, several: string): string => (receivers.length === 1 ? one : several);
   /** A regular verb in the number of the receivers. */
   const verb = (stem: string): string => form(`${stem}s`, stem);
@@ -35,7 +36,7 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
       if (sent?.type === message.type) return `${doesNotLead}, and ${verb('forward')} ${what} from ${from}`;
       if (sent?.type === 'client-reply' || sent?.type === 'submit-ack')
         return `${names} ${verb('answer')} ${from} at once, without a new slot`;
-      if (message.type === 'read' && sent?.type === 'heartbeat')
+      if (message.type === 'read' && sent?.type === 'heartbeat' && !lacksRule(preset))
         return `${names} must check that it still leads, for ${from}'s read`;
       return `${gets}, and ${form('has', 'have')} no answer yet`;
     }
@@ -48,7 +49,7 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
     case 'client-reply':
       return `${names} ${verb('get')} a late answer from ${from}`;
     case 'submit-ack':
-      return `${names} ${verb('learn')} from ${from} which values are decided`;
+      return `${names} ${verb(lacksRule(preset) ? 'hear' : 'learn')} from ${from} which values are decided`;
     case 'pre-vote':
       if (sent?.type !== 'pre-vote-reply')
         return `${from} ${senderCount === 1 ? 'asks' : 'ask'} for a leader, and ${names} ${verb('stay')} silent`;

@@ -11,7 +11,6 @@ import {
   type Slot,
   slotPlus,
 } from '../../../paxos/ballot.js';
-import type { BugName } from '../../../paxos/bugs.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { ClientSessions } from '../../../views/trace/slots.js';
@@ -19,6 +18,7 @@ import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.
 import { type DiskEvent, readDisk } from '../../../views/trace/step-events.js';
 import { ClientRequests } from './client-requests.js';
 import { Leadership } from './leadership.js';
+import type { StepJudge } from './step-judge.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { RequestAccount } from '../../../views/requests/account.js';
@@ -62,21 +62,18 @@ export class LogTracker {
 
   constructor(
     readonly settings: LogSettings,
-    readonly bugs: readonly BugName[],
+    /** Null in a correct run. */
+    readonly judge: StepJudge | null,
     /** Whether values are bytes, as in a broadcast. */
     readonly isBytes: boolean,
   ) {}
 
-  /**
-   * Whether the cluster runs a deliberately broken Paxos that omits one rule. If so, the event log leaves out
-   * justifications such as "a quorum has confirmed ...", which might be false.
-   */
   get lacksRule(): boolean {
-    return this.bugs.length > 0;
+    return this.judge !== null;
   }
 
   fork(): LogTracker {
-    const fork = forkInto(new LogTracker(this.settings, this.bugs, this.isBytes), this);
+    const fork = forkInto(new LogTracker(this.settings, null, this.isBytes), this);
     for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
       fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
     return fork;
@@ -100,6 +97,7 @@ export class LogTracker {
     const { node, input, effects } = record;
     this.sessions.fold(record);
     this.requests.fold(record);
+    this.judge?.fold(record);
     if (input.type === 'boot') this.#restart(node, readDisk(input.recovered));
     if (input.type === 'message' && input.message.type === 'slot-accepted') {
       const { ballot, first, count } = input.message;

@@ -22,6 +22,7 @@ import { phrase } from '../../../views/words/phrase.js';
 import { plainResult, withMemberNames } from '../../../views/words/recorded-words.js';
 import { formatNodes } from '../../../views/words/words.js';
 import { arrivalText } from './arrival-phrases.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 /** `noun` is what a batch consists of. A client that gets no results is only acknowledged, which is no news. */
 export const slotNews = ({
@@ -76,6 +77,8 @@ function changeOf(effect: Effect, record: StepRecord): Change | null {
 
 const inSlot = (slot: number, { namedSlot }: Telling): string => (slot === namedSlot ? '' : ` in slot ${slot}`);
 
+const isBroken = ({ cluster }: ShownRun): boolean => lacksRule(cluster.preset);
+
 const words: NewsWords = {
   ...plainNews.words,
   receives(arrival, telling) {
@@ -94,12 +97,12 @@ const words: NewsWords = {
   'misses-leader': (_, { who }) => [`${who('hears no leader, and asks', 'hear no leader, and ask')} whether others do`],
   prepares: ({ ballot }, telling) =>
     rivalsPhrase(telling) ?? [`${telling.node} wants to lead, and asks for promises for ${telling.ballotText(ballot)}`],
-  promises: ({ ballot }, { who, ballotText }) => [
-    `${who('promises', 'promise')} ${ballotText(ballot)}, the highest ballot so far`,
+  promises: ({ ballot }, { who, ballotText, run }) => [
+    `${who('promises', 'promise')} ${ballotText(ballot)}${isBroken(run) ? '' : ', the highest ballot so far'}`,
   ],
-  leads({ ballot, promises }, { node, label, ballotText }) {
+  leads({ ballot, promises }, { node, label, ballotText, run }) {
     const promised = promises.length === 0 ? '' : `: ${formatNodes(promises, label)} promised it`;
-    return [`${node} wins ballot ${ballotText(ballot)}${promised}`];
+    return [`${node} ${isBroken(run) ? 'starts to lead with' : 'wins ballot'} ${ballotText(ballot)}${promised}`];
   },
   proposes: ({ decree, proposal }, telling) =>
     phrase`${telling.node} proposes ${telling.value(proposal.value)}${inSlot(decree, telling)}`,
@@ -107,15 +110,21 @@ const words: NewsWords = {
     // A narrow row has room for the slot or for the ballot.
     const slot = inSlot(decree, telling);
     const ballot = from === null || slot !== '' ? '' : ` in ${telling.ballotText(from)}`;
-    return phrase`${telling.node} must propose ${telling.value(proposal.value)}${slot}: it has a vote${ballot}`;
+    const value = telling.value(proposal.value);
+    return isBroken(telling.run)
+      ? phrase`${telling.node} takes ${value}${slot} from a vote${ballot}`
+      : phrase`${telling.node} must propose ${value}${slot}: it has a vote${ballot}`;
   },
   votes: ({ decree, first = decree, proposal }, telling) =>
     first < decree
       ? [`${telling.who('votes', 'vote')} in slots ${first} to ${decree}`]
       : phrase`${telling.who('votes', 'vote')} for ${telling.value(proposal.value)}${inSlot(decree, telling)}`,
-  counts: ({ decree }, { who, namedSlot }) => [
-    `${who('counts', 'count')} a quorum of votes${decree === namedSlot ? '' : ` for slot ${decree}`}`,
-  ],
+  counts({ decree, proposal }, telling) {
+    const { who, value, namedSlot, run } = telling;
+    return isBroken(run)
+      ? phrase`${who('takes', 'take')} ${value(proposal.value)} as decided${inSlot(decree, telling)}`
+      : [`${who('counts', 'count')} a quorum of votes${decree === namedSlot ? '' : ` for slot ${decree}`}`];
+  },
   'is-told': ({ decree }, { who, namedSlot }) => [
     `${who('is', 'are')} told ${decree === namedSlot ? 'the decision' : `that slot ${decree} is decided`}`,
   ],

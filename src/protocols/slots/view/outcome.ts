@@ -6,6 +6,7 @@ import { plainIgnoredReason } from '../../../views/words/recorded-words.js';
 import { formatList } from '../../../views/words/words.js';
 import { isAlive, pendingConfigurations } from '../../../views/trace/node-view.js';
 import { isCutOff, isOldLeader } from './standing.js';
+import { decidedWord } from '../../../views/cluster/lacks-rule.js';
 
 /** Who leads, who is cut off, and whether the members change. */
 export const leadershipOutcomes = (run: ShownRun): readonly Outcome[] => [
@@ -49,7 +50,7 @@ export function unansweredOutcome(what: string, typed: TypedCommand, run: ShownR
   const { slot, isDecided, refusal, isForgotten } = typed;
   const client = labelIn(run, typed.client);
   if (refusal !== null) return { text: `${client} did not send ${what}: ${plainIgnoredReason(refusal)}`, tone: 'warn' };
-  if (isDecided) return { text: `${what} is decided in slot ${slot}`, slot, tone: 'good' };
+  if (isDecided) return { text: `${what} is ${decidedWord(run.cluster.preset)} in slot ${slot}`, slot, tone: 'good' };
   const node = run.cluster.nodes.get(typed.client);
   if (isForgotten || node === undefined || !isAlive(node))
     return { text: `${client} went down before ${what} was answered. It may still be decided`, tone: 'warn' };

@@ -12,6 +12,7 @@ import { formatList } from '../../../views/words/words.js';
 import { protocolScreenOf } from '../../../protocols/screens.js';
 import { wrapText } from '../../terminal/width.js';
 import { formatDuration } from '../../../views/words/figures.js';
+import { decidedWord, lacksRule } from '../../../views/cluster/lacks-rule.js';
 
 const nameColumnWidth = 12;
 
@@ -103,11 +104,12 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   const ballot = decision.ballot === null ? '' : ` in ballot ${formatBallotIn(facts, decision.ballot)}`;
   const took = formatDuration(runningMsBetween(facts, firstSeenAtMs, decision.atMs));
   const at = clockText(facts, decision.atMs);
-  return `decided${ballot} at ${at} (${took} after this slot was first seen)`;
+  return `${decidedWord(facts.cluster.preset)}${ballot} at ${at} (${took} after this slot was first seen)`;
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
   const { ballot, value, digest, adoptedFrom, acceptedBy } = proposal;
+  const why = lacksRule(facts.cluster.preset) ? '' : ', because that value may already be chosen';
   const accepted =
     acceptedBy.length === 0 ? 'not accepted by any node yet' : `accepted by ${nodeLabels(acceptedBy, facts)}`;
   return [
@@ -117,13 +119,7 @@ function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string
     ),
     ...(adoptedFrom === null
       ? []
-      : [
-          slotPageRow(
-            '',
-            `reuses the value that was accepted in ballot ${formatBallotIn(facts, adoptedFrom)}, because that ` +
-              'value may already be chosen',
-          ),
-        ]),
+      : [slotPageRow('', `reuses the value that was accepted in ballot ${formatBallotIn(facts, adoptedFrom)}${why}`)]),
     ...valueLines(value, digest, facts),
   ];
 }

@@ -87,16 +87,13 @@ describe('a read', () => {
     ]);
   });
 
-  test('is not logged as waiting if the leader has the bug reads-unconfirmed', () => {
+  test('is not logged as waiting for a quorum in a broken version', () => {
     const script = new LogScript();
     script.hears(r0, script.acts(c4, send([r0], read)));
     const records = script.records.map((record) =>
       'preset' in record ? { ...record, preset: { ...record.preset, quirks: ['reads-unconfirmed'] } } : record,
     );
-    expect(linesOf(records as TraceRecord[]).at(-1)).toBe(
-      'r0 wrongly handles the read "get x" from c4 without waiting for a quorum to confirm that r0 still leads. ' +
-        'The answer may be out of date',
-    );
+    expect(linesOf(records as TraceRecord[]).at(-1)).toBe('r0 queues the read "get x" from c4');
   });
 
   test('that is redirected is not logged as waiting', () => {

@@ -15,7 +15,7 @@ const submit = (atMs: number, value: string) => ({
 const feed = await feedAt('replicas', 60_000, [submit(40_000, 'put k v'), submit(45_000, 'append k w')]);
 const facts = factsOf(feed);
 const last = feed.slots.lastSlot ?? decreeNumber(0);
-const log = { slots: feed.slots, app: 'kv', bugs: [] } as const;
+const log = { slots: feed.slots, app: 'kv', isBroken: false } as const;
 
 test('the column "decided" shows the newest decided command of each replica', () => {
   const replicas = nodesOf(facts).filter(({ replica }) => replica !== null);
@@ -34,7 +34,7 @@ test('a store is the result of the slots that the replica has executed, in any o
 
 test('a store is unknown if a command is missing, or if the replicas have a bug', () => {
   expect(storeAfter(last, { ...log, slots: createSlotsView(10) })).toEqual({ kind: 'missing-slot', slot: 0 });
-  expect(storeAfter(last, { ...log, bugs: ['executes-again'] })).toEqual({ kind: 'broken' });
+  expect(storeAfter(last, { ...log, isBroken: true })).toEqual({ kind: 'broken' });
 });
 
 test('o on a follower shows its vote and its execution of each slot, which the whole log leaves out', () => {
