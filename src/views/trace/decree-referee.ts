@@ -16,6 +16,7 @@ import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { Preset } from '../../schema/preset.js';
 import type { StepRecord } from '../../schema/trace.js';
+import { lacksRule } from '../cluster/lacks-rule.js';
 import { DecreeHistory, decreesMax, type ProposalVotes, votersAmong, withVote } from './decree-history.js';
 import { forkInto } from './fork.js';
 import {
@@ -137,7 +138,7 @@ export class DecreeReferee {
    * that records were missed. And what is known of an old decree may have been dropped.
    */
   #mayBlame(decree: Decree): boolean {
-    return (this.preset.quirks ?? []).length > 0 && !this.decrees.has((decree + decreesMax) as Decree);
+    return lacksRule(this.preset) && !this.decrees.has((decree + decreesMax) as Decree);
   }
 
   #isInquiryOver(record: StepRecord, decree: Decree, self: Participant): boolean {

@@ -10,7 +10,7 @@ import { type MemberConfiguration, nodesOfMemberIds } from '../../../paxos/membe
 import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
-import type { Report } from '../../../views/trace/news.js';
+import type { Report } from '../../../views/trace/judgement.js';
 import { createSlotsView, type VoteShortage, voteShortage } from '../../../views/trace/slots.js';
 
 type EffectOf<Type extends Effect['type']> = Extract<Effect, { type: Type }>;

@@ -13,6 +13,7 @@ import { firstDecree } from '../../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../../schema/trace.js';
 import { breaksPaxos } from '../../../../faults/grammar/node-fault-kinds.js';
 import { type ClusterView, isAlive } from '../../../../views/trace/node-view.js';
+import { lacksRule } from '../../../../views/cluster/lacks-rule.js';
 import { type ProposalVotes, votersAmong } from '../../../../views/trace/decree-history.js';
 import { DecreeReferee } from '../../../../views/trace/decree-referee.js';
 import { type Judgement, noJudgement, type Report } from '../../../../views/trace/judgement.js';
@@ -128,7 +129,7 @@ export class VotingStatus {
       this.#referee = new DecreeReferee(record.preset);
       this.decree = firstDecree;
       this.submitterByValue.clear();
-      this.isPaxosIntact = (record.preset.quirks ?? []).length === 0;
+      this.isPaxosIntact = !lacksRule(record.preset);
       this.acceptors = record.preset.configuration.acceptors;
       const quorums = singleDecreeQuorums(record.preset.configuration);
       this.quorumSize = quorums.phase2;
