@@ -61,6 +61,13 @@ test('only the role that decides is counted among those who know, and two client
   );
 });
 
+test('nodes with different values are not counted as knowing one', () => {
+  const facts = lastFactsOf({ nodes: 3, create: (id: number) => ({ start: () => [{ decide: id }] }) });
+  const { state, notes } = ownView.outcome(facts, false);
+  expect(state.kind).toBe('wrong');
+  expect(notes.map(({ text }) => text).join('')).toBe('');
+});
+
 test('a run in which nothing was checked lists no property as checked, also after its end', () => {
   const judge = createJudge();
   for (const record of runOf({ create: () => ({}) }).records) judge.fold(record);

@@ -112,7 +112,7 @@ function outcome(run: DecidingRun): RunOutcome {
   const different = [...new Set(values)];
   if (values.length === 0) return { state: hasRequests ? answeredState(run) : undecidedState(false), notes: [] };
   const notes: readonly Outcome[] = [
-    { text: whoKnowsText(values.length, nodes), tone: 'plain' },
+    { text: different.length > 1 ? '' : whoKnowsText(values.length, nodes), tone: 'plain' },
     { text: hasRequests ? `${answered} of ${asked} requests answered` : '', tone: 'plain' },
   ];
   const state = different.length > 1 ? conflictState(different) : decidedState(different.map(briefValueText));
