@@ -8,6 +8,10 @@ import { formatList, formatThousands, quotedUnlessNumber } from '../words/words.
 import { shortOperation } from '../words/log-words.js';
 import type { Text } from '../../paxos/encoding/value-bytes.js';
 import { nodesReachedBy } from '../../faults/grammar/client-reach.js';
+import { doesFaultBreakPaxos } from '../../faults/grammar/node-fault-kinds.js';
+import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import { quorumsIntersect } from '../../paxos/quorum.js';
+import { lacksRule } from './lacks-rule.js';
 import { formatRate } from '../words/figures.js';
 import { recentFigures } from '../requests/shown-figures.js';
 
@@ -89,7 +93,8 @@ const countState = (word: string, count: number, total: number): DecisionState =
   isCount: true,
 });
 
-const nobodyKnows: Outcome = {
+const nobodyKnows: Outcome = { text: 'nobody knows yet', tone: 'plain' };
+const isFinal: Outcome = {
   text: 'it can never change, but nobody knows yet',
   tightText: 'final, but nobody knows yet',
   tone: 'plain',
@@ -110,13 +115,22 @@ export function decreeOutcome(run: ShownRun, seesAllVotes: boolean): RunOutcome 
   const [value] = values;
   if (value === undefined) return { state: undecidedState(seesAllVotes), notes: [] };
   if (values.length > 1) return { state: conflictState(values), notes: [] };
-  if (ballot === undefined) return { state: chosenState(value), notes: [nobodyKnows] };
+  if (ballot === undefined)
+    return { state: chosenState(value), notes: [mayChooseAgain(cluster) ? nobodyKnows : isFinal] };
   const isFleeting = cluster.decidedNodesCount < cluster.decisionReceiversCount;
   return {
     state: decidedState([value]),
     result: `chosen in ballot ${formatBallotIn(run, ballot)}`,
     notes: [{ ...whoKnows(cluster), tone: 'plain', isFleeting }],
   };
+}
+
+/** Whether Paxos lacks a rule, has quorums that need not overlap, or runs on a disk that lies. */
+function mayChooseAgain({ preset, nodes }: ClusterView): boolean {
+  if (preset === null || lacksRule(preset)) return true;
+  const { configuration } = preset;
+  if (!quorumsIntersect(singleDecreeQuorums(configuration), configuration.acceptors.length)) return true;
+  return [...nodes.values()].some(({ nodeFaults }) => Object.values(nodeFaults).some(doesFaultBreakPaxos));
 }
 
 /** Names those who know while they are few. */

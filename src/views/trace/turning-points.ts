@@ -65,7 +65,7 @@ export type TurningPoints = {
 
 export type SavedTurningPoints = {
   readonly turningPoints: readonly TurningPoint[];
-  /** Each decree's votes. Once a decree's value is chosen, its entry is just 'chosen'. */
+  /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   readonly votesByDecree: ReadonlyMap<Decree, readonly ProposalVotes[] | 'chosen'>;
 };
 
@@ -89,7 +89,7 @@ export class TurningPointFold implements TurningPoints {
   /** The configurations of a replicated log, in the order of the slots from which they are active. */
   private configurations: MemberConfiguration[] = [];
   private readonly disks = new Map<NodeId, string>();
-  /** Each decree's votes. Once a decree's value is chosen, its entry is just 'chosen'. */
+  /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
 
   constructor(private readonly turningPointsMax: number) {}
@@ -164,6 +164,7 @@ export class TurningPointFold implements TurningPoints {
       const quorum = this.#quorumForMember(node, decree);
       const voters = quorum === null ? null : this.#vote(node, decree, { ballot, value }, quorum);
       if (voters === null) continue;
+      this.votes.set(decree, 'chosen');
       const last = chosen.at(-1);
       if (last !== undefined && last.decree + last.count === decree) {
         chosen[chosen.length - 1] = { ...last, count: last.count + 1 };
@@ -181,15 +182,15 @@ export class TurningPointFold implements TurningPoints {
     return configuration !== undefined && isMember ? configuration.quorums.phase2 : null;
   }
 
-  /** Counts a vote. If this vote completes a quorum, returns the voters of the proposal, else null. */
+  /** Counts a vote. If it gives the value its first quorum, returns the voters of the proposal, else null. */
   #vote(node: NodeId, decree: Decree, proposal: Proposal, quorum: number): readonly NodeId[] | null {
-    const known = this.votes.get(decree);
+    const known = this.votes.get(decree) ?? [];
     if (known === 'chosen') return null;
-    const votes = withVote(known ?? [], node, proposal);
+    if (known.some((each) => each.voters.length >= quorum && each.proposal.value === proposal.value)) return null;
+    const votes = withVote(known, node, proposal);
+    keepNewest(this.votes.set(decree, votes), trackedDecreesMax);
     const voters = votersAmong(votes, proposal);
-    const isChosen = voters.length >= quorum;
-    keepNewest(this.votes.set(decree, isChosen ? 'chosen' : votes), trackedDecreesMax);
-    return isChosen ? voters : null;
+    return voters.length >= quorum ? voters : null;
   }
 
   #configure(table: MemberConfiguration): void {

@@ -5,6 +5,7 @@ import { createMachine } from '../../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { createClusterView } from '../../../../src/views/cluster/cluster-view.js';
+import { decreeOutcome } from '../../../../src/views/cluster/outcome.js';
 import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import { newestStepOf, newsPhrase } from '../../../../src/views/sentences/news-phrases.js';
 import { textWithSubject } from '../../../../src/views/sentences/sentence.js';
@@ -107,14 +108,27 @@ test('a node is not blamed for records that the trace of a correct run lacks', (
 });
 
 test.each([
-  ['reuses-ballot', 'y', [3, 4]],
-  ['forgets-accepted', 'x', [2, 3]],
-  ['votes-while-refusing', 'y', [3, 4]],
-])('in %s, %s is chosen first, by the acceptors that voted for it', (bug, value, voters) => {
+  ['reuses-ballot', ['y by 3,4', 'x by 2,3']],
+  ['forgets-accepted', ['x by 2,3', 'y by 3,4']],
+  ['votes-while-refusing', ['y by 3,4']],
+])('in %s, each value is chosen once, by the acceptors that voted for it', (bug, chosen) => {
   const turns = new TurningPointFold(100);
   for (const record of traceOf(bug)) turns.fold(record);
-  const first = turns.turningPoints.find(({ change }) => change.type === 'chosen');
-  expect(first?.change).toMatchObject({ proposal: { value }, voters });
+  expect(
+    turns.turningPoints.flatMap(({ change }) =>
+      change.type === 'chosen' ? `${change.proposal.value} by ${change.voters}` : [],
+    ),
+  ).toEqual(chosen);
+});
+
+test('a value that a broken version has chosen is not called final', () => {
+  const cluster = createClusterView(new Activity());
+  const notes = traceOf('forgets-promise').flatMap((record) => {
+    cluster.fold(record);
+    const { state, notes } = decreeOutcome({ cluster }, true);
+    return state.kind === 'chosen' ? notes.map(({ text }) => text) : [];
+  });
+  expect(new Set(notes)).toEqual(new Set(['nobody knows yet']));
 });
 
 test('the move that chooses a second value names the forgotten promise as its cause', () => {
