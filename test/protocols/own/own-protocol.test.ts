@@ -52,6 +52,7 @@ repeatTest([
   ['check-throws', starting('[]', 'invariants: { x: (ns) => ns[9].id }'), 4, "'id') (at check-throws.cjs:1)"],
   ['start-throws', starting('null.x'), 1, '(at start-throws.cjs:1, with an empty disk)'],
   ['saves-a-map', starting('[{ save: { votes: new Map() } }]'), 1, '"votes" is a Map'],
+  ['saves-a-date', starting('[{ save: { at: new Date(1) } }]'), 1, '"at" is a Date'],
   ['endless-timer', starting("[{ timer: 't', afterMs: Infinity }]"), 1, 'needs a delay ("afterMs") of 0 ms or more'],
   ['sends-a-set', starting('[{ send: new Set(), to: 0 }, { decide: 1 }]'), 0, 'does not arrive as it was sent'],
   ['misses-goal', starting('[{ decide: 1 }]', 'goal: () => false'), 1, 'VIOLATED progress'],
@@ -60,6 +61,15 @@ repeatTest([
 
 test('sim, simulate and check of the recording agree on a flood', { tags: 'slow' }, () =>
   expectAgreement('floods', flooding, 4, 'limit of 300,000 messages and timers'),
+);
+
+test.skipIf(!('Temporal' in globalThis))('a Temporal value cannot be saved', () =>
+  expectAgreement(
+    'saves-an-instant',
+    starting('[{ save: { at: Temporal.Instant.fromEpochMilliseconds(1) } }]'),
+    1,
+    '"at" is a Temporal.Instant',
+  ),
 );
 
 async function expectAgreement(name: string, text: string, code: number, words: string): Promise<void> {

@@ -49,7 +49,7 @@ export function toJson(value: unknown): { readonly json: string; readonly change
   let change: JsonChange | null = null;
   const json = JSON.stringify(value, function (this: { readonly [key: string]: unknown }, key, part: unknown) {
     const isItem = Array.isArray(this);
-    const found = jsonChangeOf(kindOf(this[key]) === 'Date' ? this[key] : part, isItem);
+    const found = jsonChangeOf(isTimeValue(this[key]) ? this[key] : part, isItem);
     if (found !== null && (change === null || (found.isLoss && !change.isLoss))) {
       const place = isItem ? `item ${key} of an array` : key === '' ? 'the value' : `"${key}"`;
       change = { ...found, text: `${place} is ${found.text}` };
@@ -58,6 +58,9 @@ export function toJson(value: unknown): { readonly json: string; readonly change
   });
   return { json: json ?? 'null', change };
 }
+
+/** Their `toJSON` makes a string of them, which does not come back as what it was. */
+const isTimeValue = (value: unknown): boolean => /^(?:Date$|Temporal\.)/.test(kindOf(value));
 
 /** Says what JSON would lose of the value, or returns null. */
 export function jsonProblem(value: unknown): string | null {
