@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import { importSameModule, importUserModule } from '../../../src/system/user-module.js';
 import { start } from '../../cli/program.js';
@@ -10,6 +9,9 @@ import { start } from '../../cli/program.js';
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }');
+writeFileSync(join(folder, 'choice.ts'), '\n\nexport enum Choice { Tea }');
+
+const compileAdvice = 'use a plain object or field, or compile the file and pass the result';
 
 const deciding = (value: string): string =>
   `export const nodes = 1;\nexport const create = () => ({ start: () => [{ decide: ${value} }] });`;
@@ -27,11 +29,14 @@ test.each([
   ['prints.mjs', `console.log('\\x1b[2J');\n${deciding("console.log('\\x1b[2J') ?? 1")}`, 0, 'n0  \\x1b[2J'],
   ['exits.mjs', '\nprocess.exit(0);', 2, 'throw an error instead (at exits.mjs:2)'],
   ['lacks.mjs', "import './value';", 2, 'lacks.mjs imports value, but there is no such file'],
-  ['enum.ts', `enum A { B }\n${deciding('A.B')}`, 2, '--format=esm --packages=external --outfile=enum.built.mjs'],
-  ['old.ts', "enum A { B }\nrequire('node:os');", 2, '--format=cjs --packages=external --outfile=old.built.cjs'],
-  ['alias.ts', "import os = require('node:os');\nexport interface A {}", 2, '--format=cjs'],
-  ['ending.cts', 'enum A { B }\n__dirname;', 2, '--format=cjs'],
-  ['ending.mts', 'enum A { B } // require(', 2, '--format=esm'],
+  ['enum.ts', `\nenum A { B }\n${deciding('A.B')}`, 2, `(at enum.ts:2); ${compileAdvice}`],
+  ["it's.cts", 'enum A { B }\n__dirname;', 2, `(at it's.cts:1); ${compileAdvice}`],
+  ['field.mts', 'class A {\n  constructor(private b: number) {}\n}', 2, `(at field.mts:2); ${compileAdvice}`],
+  ['space.ts', 'namespace A { export const b = 1; }', 2, `(at space.ts:1); ${compileAdvice}`],
+  ['cast.ts', 'const a = <number>1;', 2, `(at cast.ts:1); ${compileAdvice}`],
+  ['alias.ts', "import os = require('node:os');\nexport interface A {}", 2, `(at alias.ts:1); ${compileAdvice}`],
+  ['imports-enum.mjs', "import './choice.ts';", 2, `(at choice.ts:3); ${compileAdvice}`],
+  ['requires-enum.cjs', "require('./choice.ts');", 2, `(at choice.ts:3); ${compileAdvice}`],
   ['marked.mjs', 'export const paxosTuiFormat = 9;\nexport default {};', 2, 'the file has format 9'],
 ])('%s', async (name, content, code, words) => {
   writeFileSync(join(folder, name), content);
@@ -39,23 +44,6 @@ test.each([
   expect(await program.exit).toMatchObject({ code });
   expect(program.stdout() + program.stderr()).toContain(words);
   expect(program.stdout() + program.stderr()).not.toContain('\x1b[2J');
-});
-
-test.each([
-  ['advised.ts', `enum A { B = 7 }\n${deciding('A.B')}`],
-  [
-    'required.ts',
-    "enum A { B = 7 }\nrequire('node:os');\nmodule.exports = { nodes: 1, create: () => ({ start: () => [{ decide: A.B }] }) };",
-  ],
-])('the command that is advised for %s makes a file that runs', async (name, content) => {
-  writeFileSync(join(folder, name), content);
-  const refused = start(['sim', name], { cwd: folder });
-  await refused.exit;
-  const [, words = '', built = ''] = /"npx esbuild (.*--outfile=(.*))"/.exec(refused.stderr()) ?? [];
-  await execa('esbuild', words.split(' '), { cwd: folder, preferLocal: true, localDir: import.meta.dirname });
-  const program = start(['sim', built], { cwd: folder });
-  expect(await program.exit).toMatchObject({ code: 0 });
-  expect(program.stdout()).toContain('decides 7');
 });
 
 test('a node refuses to load an import that has changed since the run began', async () => {
