@@ -9,6 +9,7 @@ import { inspect, types } from 'node:util';
 import type { MessagePort } from 'node:worker_threads';
 import { type EscapedWork, rejectionText } from '../paxos/user-code-watch.js';
 import { placeOfStack } from '../paxos/user-error.js';
+import { replaceValues } from './replace-property.js';
 import { captureConsole } from './user-console.js';
 
 type Resource = { [name: string]: unknown };
@@ -48,7 +49,7 @@ const startHook = asyncHooks.createHook({ init: noteStart });
 export function watchForEscapes(): () => void {
   const outerCalls = openCalls;
   if (openWatches++ === 0) startHook.enable();
-  const restoreTimers = putInRealTimers();
+  const restoreTimers = replaceValues(globalThis, realTimers);
   return () => {
     // A call that the watchdog interrupts never ends.
     while (openCalls > outerCalls) endCall();
@@ -57,14 +58,8 @@ export function watchForEscapes(): () => void {
   };
 }
 
-const realTimers = { setTimeout, setInterval, setImmediate, queueMicrotask };
-
 /** No hook sees the fake timers of a test runner, and a wrapper would be named in place of the user's line. */
-function putInRealTimers(): () => void {
-  const { setTimeout, setInterval, setImmediate, queueMicrotask } = globalThis;
-  Object.assign(globalThis, realTimers);
-  return () => void Object.assign(globalThis, { setTimeout, setInterval, setImmediate, queueMicrotask });
-}
+const realTimers = { setTimeout, setInterval, setImmediate, queueMicrotask };
 
 export function beginCall(): void {
   openCalls++;

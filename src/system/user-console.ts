@@ -1,6 +1,7 @@
 /** Keeps what a user's code prints away from the terminal. */
 import { Console } from 'node:console';
 import { runInThisContext } from 'node:vm';
+import { replaceValues } from './replace-property.js';
 
 export type Print = (line: string) => void;
 
@@ -14,26 +15,19 @@ const mainRealm: typeof globalThis = runInThisContext('globalThis');
 /** Hands each line to `print` that is written to `console` or to the standard streams, until the result is called. */
 export function captureConsole(print: Print): () => void {
   const outer = capture;
-  const { console } = globalThis;
-  const { stdout, stderr, exit } = process;
-  const writeOut = stdout.write;
-  const writeError = stderr.write;
-  const mainConsole = mainRealm.console;
   const stream = { write } as NodeJS.WriteStream;
   userConsole ??= new Console({ stdout: stream, stderr: stream, colorMode: false, ignoreErrors: false });
   capture = print;
-  globalThis.console = userConsole;
-  mainRealm.console = userConsole;
-  stdout.write = write;
-  stderr.write = write;
-  process.exit = refuseToExit;
+  const restorers = [
+    replaceValues(globalThis, { console: userConsole }),
+    replaceValues(mainRealm, { console: userConsole }),
+    replaceValues(process.stdout, { write }),
+    replaceValues(process.stderr, { write }),
+    replaceValues(process, { exit: refuseToExit }),
+  ];
   return () => {
     capture = outer;
-    globalThis.console = console;
-    mainRealm.console = mainConsole;
-    stdout.write = writeOut;
-    stderr.write = writeError;
-    process.exit = exit;
+    for (const restore of restorers) restore();
   };
 }
 
