@@ -7,7 +7,9 @@ type Watch = { readonly watchdog: typeof runUserCode; hasReadOutside(): boolean 
 /** It gets null if the file cannot be loaded again. */
 type Work<Protocol, Result> = Generator<void, Result, (Watch & { readonly protocol: Protocol }) | null>;
 
-/** `globals` are the names that `globalThis` had before the file was first loaded. A copy does not see the others. */
+export const globalNames = (): readonly string[] => Object.getOwnPropertyNames(globalThis);
+
+/** `globals` are the `globalNames` from before the file was first loaded. A copy does not see the others. */
 export async function withFreshCopies<Protocol, Result>(
   work: Work<Protocol, Result>,
   globals: readonly string[],
@@ -15,13 +17,10 @@ export async function withFreshCopies<Protocol, Result>(
 ): Promise<Result> {
   let next = work.next();
   while (next.done !== true) {
-    const scope = openScope(globals);
-    try {
-      const protocol = await load();
-      next = work.next(protocol === null ? null : { protocol, ...scope.watch() });
-    } finally {
-      scope.close();
-    }
+    using scope = new DisposableStack();
+    const watch = watchCopy(globals, scope);
+    const protocol = await load();
+    next = work.next(protocol === null ? null : { protocol, ...watch });
   }
   return next.value;
 }
@@ -29,45 +28,37 @@ export async function withFreshCopies<Protocol, Result>(
 export function withFreshCopiesSync<Protocol, Result>(
   work: Work<Protocol, Result>,
   globals: readonly string[],
-  load: () => Protocol | null,
+  load: (scope: DisposableStack) => Protocol | null,
 ): Result {
   let next = work.next();
   while (next.done !== true) {
-    const scope = openScope(globals);
-    try {
-      const protocol = load();
-      next = work.next(protocol === null ? null : { protocol, ...scope.watch() });
-    } finally {
-      scope.close();
-    }
+    using scope = new DisposableStack();
+    const watch = watchCopy(globals, scope);
+    const protocol = load(scope);
+    next = work.next(protocol === null ? null : { protocol, ...watch });
   }
   return next.value;
 }
 
-function openScope(globals: readonly string[]): { watch(): Watch; close(): void } {
-  const added = Object.keys(globalThis)
-    .filter((name) => !globals.includes(name))
-    .map((name) => [name, Reflect.get(globalThis, name)] as const);
-  for (const [name] of added) Reflect.deleteProperty(globalThis, name);
+/** Until `scope` ends, hides the globals that earlier copies have added, and watches for outside readings. */
+function watchCopy(globals: readonly string[], scope: DisposableStack): Watch {
+  for (const name of Object.keys(globalThis).filter((each) => !globals.includes(each))) {
+    const added = Object.getOwnPropertyDescriptor(globalThis, name) ?? {};
+    Reflect.deleteProperty(globalThis, name);
+    scope.defer(() => void Reflect.defineProperty(globalThis, name, added));
+  }
   const readings = watchOutsideReadings();
+  scope.defer(readings.close);
+  let hasRead = false;
+  const watched = (step: () => boolean) => (): boolean => {
+    // Between two steps, the watchdog itself reads the clock.
+    readings.take();
+    const goesOn = step();
+    hasRead ||= readings.take() !== null;
+    return goesOn;
+  };
   return {
-    watch() {
-      let hasRead = false;
-      const watched = (step: () => boolean) => (): boolean => {
-        // Between two steps, the watchdog itself reads the clock.
-        readings.take();
-        const goesOn = step();
-        hasRead ||= readings.take() !== null;
-        return goesOn;
-      };
-      return {
-        watchdog: (step, limitMs, print) => runUserCode(watched(step), limitMs, print),
-        hasReadOutside: () => hasRead,
-      };
-    },
-    close() {
-      readings.close();
-      for (const [name, value] of added) Reflect.set(globalThis, name, value);
-    },
+    watchdog: (step, limitMs, print) => runUserCode(watched(step), limitMs, print),
+    hasReadOutside: () => hasRead,
   };
 }
