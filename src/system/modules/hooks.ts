@@ -1,7 +1,7 @@
 /**
  * Makes Node.js load a user's files anew, and from our reading of them, whether `import` or `require` reaches them.
  * Node.js loads each URL once. So each load has a number, which the URL of the file carries, and which these hooks pass
- * on to the user's files that it loads. `require` ignores that number in two places: see `setRequiredAside` and `bridges`.
+ * on to the user's files that it loads. `require` ignores that number twice: see `setRequiredAside` and `bridges`.
  */
 import type { LoadHookSync, ResolveFnOutput, ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
