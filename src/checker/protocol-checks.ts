@@ -10,7 +10,9 @@ import type {
   VoterSet,
   DecreeEvents,
   HighestPromises,
+  Vote,
 } from './certificate/decree-events.js';
+import type { DiscountReason } from './verdict/counting.js';
 import type { Work } from './progress/work.js';
 import type { Obstacle } from './verdict/obstacle.js';
 import type { ExpectationState, PropertyName, PropertySentences, Verdict, Violation } from './verdict/verdict.js';
@@ -96,6 +98,8 @@ export type CertificateFold = {
   /** Called with each record in causal order. `senderLost` is true if the record of a message's sender is lost. */
   observeRecord(record: NodeRecord, senderLost: boolean): void;
   votersOf(decree: Decree): VoterSet;
+  /** Why the vote does not count, if that shows only after it was recorded. Otherwise undefined. */
+  lateDiscountOf?(vote: Vote, decree: Decree): DiscountReason | undefined;
   promisesIn(events: DecreeEvents): HighestPromises;
   /** Absent if a value is not a batch of operations. */
   callsOf?(batch: string): readonly BatchedCall[];

@@ -180,8 +180,8 @@ describe('rules for proposers', () => {
       evidence: [
         {
           text:
-            'p1 had received promises from a3 (which had accepted x in ballot 1.p0) and a4 (which had ' +
-            'accepted nothing)',
+            'for ballot 2.p1, p1 had received promises from a3 (which reported a vote for x in ballot 1.p0) and a4 ' +
+            '(which reported no vote)',
         },
         {},
       ],
@@ -195,7 +195,7 @@ describe('rules for proposers', () => {
     expect(violation).toMatchObject({
       property: 'safe-at',
       text:
-        'in decree 0, a proposer proposes y in ballot 2.p1. ' +
+        'in decree 0, ballot 2.p1 was used for the value y. ' +
         'This is unsafe, because x was chosen in the lower ballot 1.p0',
     });
   });
@@ -264,7 +264,7 @@ describe('rules for chosen values', () => {
         property: 'chosen-means-quorum',
         text: 'p0 treats x as chosen in ballot 1.p0, but only 1 acceptor accepted it in that ballot. A quorum needs 2',
         evidence: [
-          { text: 'x in ballot 1.p0 is proposed, but gets votes only from a2' },
+          { text: 'ballot 1.p0 was used for the value x. Votes for x then came from a2' },
           { text: 'p0 treats x as chosen in ballot 1.p0' },
         ],
       },
@@ -330,7 +330,10 @@ test('evidence of a quorum has the time of the vote that completed it', () => {
   expect(votes).toHaveLength(2);
   script.acts(a4, writesAccepted('2.1', 'y'));
   const [violation] = verdictOf(script.records).violations;
-  expect(violation?.evidence[0]).toMatchObject({ atMs: votes[1]?.atMs, text: 'a2, a3 had accepted x in ballot 1.p0' });
+  expect(violation?.evidence[0]).toMatchObject({
+    atMs: votes[1]?.atMs,
+    text: 'a2 and a3 had accepted x in ballot 1.p0',
+  });
 });
 
 const isAcceptance = (effect: Effect): boolean => effect.type === 'persist' && effect.record.type === 'accepted';

@@ -6,8 +6,10 @@ import { type Ballot, type NodeId, type BallotFormatter, compareBallots } from '
 import { ballotFormatterOf, decisionUnitOf, labelOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import { formatQuantity, formatList } from '../../views/words/words.js';
-import type { Certificate, ProposalOrigin, DecreeProgress } from './certificate.js';
-import type { ClientSubmission, LearnedDecision, ReceivedPromise, Vote } from './decree-events.js';
+import type { Certificate, Knower, ProposalOrigin, DecreeProgress } from './certificate.js';
+import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
+import { type Discounted, discountReasonText, discountSentences, isProposalAllowed } from '../verdict/counting.js';
+import { countingVotesText } from '../verdict/violations.js';
 import { compactValue } from '../verdict/remembered-values.js';
 import { protocolChecksOf } from '../../protocols/checkers.js';
 
@@ -20,11 +22,21 @@ type CertificateNames = {
   readonly value: (value: string) => string;
   readonly operation: (operation: string) => string;
   readonly time: TimeFormatter;
+  readonly isBugHidden: boolean;
+};
+
+type CertificateOptions = {
+  readonly time?: TimeFormatter;
+  /** Set while the user must find the bug. The sentences then do not say why a vote was below a promise. */
+  readonly isBugHidden?: boolean;
 };
 
 type TimeFormatter = (atMs: number) => string;
 
-function certificateNamesOf(configuration: ClusterLayout, time: TimeFormatter = secondsText): CertificateNames {
+function certificateNamesOf(
+  configuration: ClusterLayout,
+  { time = secondsText, isBugHidden = false }: CertificateOptions = {},
+): CertificateNames {
   const clientLabel = (node: NodeId): string => labelOf(configuration, node);
   const { certificates } = protocolChecksOf(configuration);
   return {
@@ -34,6 +46,7 @@ function certificateNamesOf(configuration: ClusterLayout, time: TimeFormatter = 
     value: certificates?.valueText ?? compactValue,
     operation: certificates?.operationText ?? compactValue,
     time,
+    isBugHidden,
   };
 }
 
@@ -43,9 +56,9 @@ export type CertificatePart = { readonly heading: string; readonly sentences: re
 export function certificateParts(
   certificate: Certificate,
   configuration: ClusterLayout,
-  time?: TimeFormatter,
+  options?: CertificateOptions,
 ): readonly CertificatePart[] {
-  const certificateNames = certificateNamesOf(configuration, time);
+  const certificateNames = certificateNamesOf(configuration, options);
   return [
     { heading: '', sentences: [chosenSentence(certificate, certificateNames)] },
     {
@@ -64,9 +77,9 @@ export function certificateParts(
 export function certificateLines(
   certificate: Certificate,
   configuration: ClusterLayout,
-  time?: TimeFormatter,
+  options?: CertificateOptions,
 ): readonly string[] {
-  return certificateParts(certificate, configuration, time).flatMap(({ heading, sentences }) =>
+  return certificateParts(certificate, configuration, options).flatMap(({ heading, sentences }) =>
     heading === '' ? sentences : ['', heading, ...sentences.map((sentence) => `  ${sentence}`)],
   );
 }
@@ -93,15 +106,7 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   const gloss = certificate.commands === undefined ? ' (one instance of Paxos)' : '';
   const place = `${decreeOrSlotWord(certificate)} ${decree}${gloss}`;
   const last = votes[quorum.phase2 - 1];
-  if (last === undefined) {
-    const some =
-      votes.length === 0
-        ? 'the recording shows no stored vote for this value'
-        : `only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value`;
-    const where = `in ${decreeOrSlotWord(certificate)} ${decree}, in ballot ${certificateNames.ballotText(ballot)}`;
-    const needed = `A quorum needs ${formatQuantity(quorum.phase2, 'vote')}`;
-    return `A node treated ${value} as decided ${where}. ${needed} in that ballot, but ${some}.`;
-  }
+  if (last === undefined) return unchosenSentence(certificate, certificateNames);
   // `isRecovered` means that we first saw the vote on the acceptor's disk, at a restart. The vote itself is older than
   // `atMs`, so we say "before".
   const time =
@@ -114,10 +119,26 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
   return `${subject} ${chosen} in ${place} ${time}. By then, ${voters} ${accepted}.`;
 }
 
+function unchosenSentence(certificate: Certificate, names: CertificateNames): string {
+  const { decree, proposal, quorum, votes, acceptors, discountedVotes, knowers } = certificate;
+  const value = names.value(proposal.value);
+  const where = `in ${decreeOrSlotWord(certificate)} ${decree}, in ballot ${names.ballotText(proposal.ballot)}`;
+  const claim =
+    knowers.length === 0 ? `Votes were sent for ${value} ${where}` : `A node treated ${value} as decided ${where}`;
+  const needed = `${claim}. A quorum needs ${formatQuantity(quorum.phase2, 'vote')} in that ballot`;
+  if (discountedVotes !== undefined) {
+    const senders = [...votes, ...discountedVotes].map(({ acceptor }) => acceptor).sort((a, b) => a - b);
+    return `${needed}. ${formatList(senders.map(names.nodeLabel))} sent ${senders.length === 1 ? 'one' : 'votes'}, but ${countingVotesText(votes.length)}.`;
+  }
+  if (votes.length === 0) return `${needed}, but the recording shows no vote for this value.`;
+  return `${needed}, but only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value.`;
+}
+
 function voteSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
-  const { votes, quorum, proposal, acceptors, unboundAcceptors = [] } = certificate;
+  const { votes, quorum, proposal, acceptors, discountedVotes = [], unboundAcceptors = [] } = certificate;
   const inBallot = `in ballot ${certificateNames.ballotText(proposal.ballot)}`;
-  if (votes.length === 0) return ['No acceptor is known to have stored a vote for this value.'];
+  const sent = [...votes, ...discountedVotes];
+  if (sent.length === 0) return [`No acceptor is known to have voted for this value ${inBallot}.`];
   const chosen = `${certificateNames.value(proposal.value)} ${inBallot}`;
   const sentences = votes.map((vote, index) => {
     const late = index >= quorum.phase2 ? ', after the quorum was complete' : '';
@@ -130,13 +151,20 @@ function voteSentences(certificate: Certificate, certificateNames: CertificateNa
     const what = `${certificateNames.nodeLabel(vote.acceptor)} accepted ${chosen} at ${when}${late}`;
     return `${what}. ${earlierPromiseText(vote, proposal.ballot, certificateNames)}.`;
   });
-  const others = acceptors.filter((acceptor) => !votes.some((vote) => vote.acceptor === acceptor));
+  const discounted = discountedVotes.flatMap(({ acceptor, atMs, isRecovered, discountReason }) => {
+    if (discountReason === undefined) return [];
+    const who = certificateNames.nodeLabel(acceptor);
+    const when = `${isRecovered === true ? 'before' : 'at'} ${certificateNames.time(atMs)}`;
+    const why = discountReasonText(discountReason, [who]);
+    return [`${who} sent a vote for ${chosen} ${when}. It does not count, because ${why}.`];
+  });
+  const others = acceptors.filter((acceptor) => !sent.some((vote) => vote.acceptor === acceptor));
   const awaited = others.filter((acceptor) => unboundAcceptors.includes(acceptor));
   const missing = others.filter((acceptor) => !awaited.includes(acceptor));
   const say = (nodes: readonly NodeId[], verb: string): readonly string[] =>
     nodes.length === 0 ? [] : [`${formatList(nodes.map(certificateNames.nodeLabel))} ${verb} the value ${inBallot}.`];
   const notYet = `${awaited.length === 1 ? 'has' : 'have'} not yet accepted`;
-  return [...sentences, ...say(awaited, notYet), ...say(missing, 'did not accept')];
+  return [...sentences, ...discounted, ...say(awaited, notYet), ...say(missing, 'did not accept')];
 }
 
 function earlierPromiseText(
@@ -154,6 +182,7 @@ function earlierPromiseText(
   const name = certificateNames.ballotText(promised);
   const order = compareBallots(promised, ballot);
   if (order === 0) return `${who} had promised no higher ballot`;
+  if (order > 0 && certificateNames.isBugHidden) return `${who} had promised ballot ${name}`;
   if (order > 0 && isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
   if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
@@ -163,10 +192,21 @@ function earlierPromiseText(
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
   const { chain, submission, request, commands } = certificate;
   const value = certificateNames.value(certificate.proposal.value);
-  const links = chain.map((link, index) => proposalSentence(link, value, index > 0, certificate, certificateNames));
+  const links = chain.map((link, index) => {
+    const opening = `Ballot ${certificateNames.ballotText(link.ballot)}${index > 0 ? ' (earlier)' : ''}`;
+    const reuse =
+      link.earlierValue === undefined
+        ? ''
+        : ` This ballot had already been used for ${certificateNames.value(link.earlierValue)}.`;
+    return `${opening}: ${proposalText(link, certificate, certificateNames)}.${reuse}`;
+  });
   if (commands === undefined) return [...links, submissionSentence(value, submission, request, certificateNames)];
-  if (commands.length === 0)
-    return [...links, 'This value is a no-op. The leader proposed it only to fill a gap in the log.'];
+  if (commands.length === 0) {
+    const first = chain.at(-1);
+    const isGap = first?.atMs != null && first.promises.every(({ report }) => report === null);
+    const what = isGap ? '. The leader proposed it only to fill a gap in the log' : ', an empty command';
+    return [...links, `This value is a no-op${what}.`];
+  }
   return [...links, ...commands.map((command) => callSentence(command, certificateNames))];
 }
 
@@ -201,55 +241,72 @@ function submissionSentence(
   return `${submitted} ${whose} reached ${nodeLabel(request.proposer)} at ${time(request.atMs)}.`;
 }
 
-function proposalSentence(
+/** Says which promises the proposer had received, and whether they allowed its proposal. */
+function proposalText(
   { ballot, atMs, promises, adoptedFrom }: ProposalOrigin,
-  value: string,
-  isEarlier: boolean,
-  { quorum, commands }: Certificate,
-  certificateNames: CertificateNames,
+  { quorum, commands, proposal }: Certificate,
+  names: CertificateNames,
 ): string {
-  const opening = `Ballot ${certificateNames.ballotText(ballot)}${isEarlier ? ' (earlier)' : ''}:`;
-  if (atMs === null) return `${opening} the recording does not show what was proposed in this ballot.`;
-  const proposer = certificateNames.nodeLabel(ballot.node);
-  const proposed = `${proposer} proposed ${value}`;
-  const who = `${proposed} at ${certificateNames.time(atMs)}`;
-  const reports = (those: readonly ReceivedPromise[]): string => promiseReportsText(those, certificateNames);
-  const heard = formatList(promises.map(({ acceptor }) => certificateNames.nodeLabel(acceptor)));
-  if (adoptedFrom === null) {
-    const isShort = promises.length < quorum.phase1;
-    const silent = promises.every(({ report }) => report === null);
-    if (promises.length === 0) {
-      return commands === undefined
-        ? `${opening} ${who} without having received any promise.`
-        : `${opening} at ${certificateNames.time(atMs)}, ${proposed}; ` +
-            `the recording does not show which promises ${proposer} had received.`;
-    }
+  const value = names.value(proposal.value);
+  if (atMs === null) return `the recording shows no proposal of ${value} in this ballot`;
+  const proposer = names.nodeLabel(ballot.node);
+  const proposed = `${proposer} proposed ${value} at ${names.time(atMs)}`;
+  const reports = promises.flatMap(({ report }) => report ?? []);
+  if (adoptedFrom !== null && !reports.some((report) => compareBallots(report.ballot, adoptedFrom) === 0)) {
+    const source = `and took this value from ballot ${names.ballotText(adoptedFrom)}`;
+    return `${proposed}, ${source}. The recording shows no promise that reported a vote in that ballot`;
+  }
+  if (promises.length === 0) {
+    return commands === undefined
+      ? `${proposed} without having received any promise for this ballot`
+      : `${proposed}; the recording does not show which promises ${proposer} had received`;
+  }
+  const senders = formatList(promises.map(({ acceptor }) => names.nodeLabel(acceptor)));
+  const heard = `${promises.length === 1 ? 'a promise' : 'promises'} from ${senders}`;
+  const discounted = promises.flatMap(({ acceptor, discountReason: reason }): Discounted[] =>
+    reason === undefined ? [] : [{ acceptor, reason }],
+  );
+  const discounts = discountSentences('promise', discounted, names.nodeLabel);
+  const counted = promises.filter(({ discountReason }) => discountReason === undefined).map(({ report }) => report);
+  const isShort = counted.length < quorum.phase1;
+  const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
+  if (reports.length === 0) {
     const place = commands === undefined ? '' : ' for this slot';
-    const freedom = isShort
-      ? `That is too few: a quorum needs ${quorum.phase1} promises`
-      : `No promise reported a vote${place}, so ${proposer} was free to propose any value`;
-    const free = silent ? `. ${freedom}` : `, although ${reports(promises)}`;
-    return `${opening} ${who}, after receiving promises from ${heard}${free}.`;
+    const free = `No promise reported a vote${place}, so ${proposer} was free to propose any value`;
+    return [`${proposed}, after receiving ${heard}`, ...discounts, isShort ? tooFew : free].join('. ');
   }
-  const forced = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) === 0);
-  if (forced.length === 0) {
-    const source = `an acceptor reported accepting this value in ballot ${certificateNames.ballotText(adoptedFrom)}`;
-    return `${opening} ${who} because ${source}. The recording does not show which acceptor.`;
-  }
-  const lower = promises.filter(({ report }) => report !== null && compareBallots(report.ballot, adoptedFrom) < 0);
-  const received = `${proposer} received promises from ${heard}. In these, ${reports([...forced, ...lower])}`;
-  const rule = lower.length === 0 ? '' : '. The vote with the highest ballot wins';
-  return `${opening} ${received}${rule}. So ${who}.`;
+  const facts = [
+    `${proposer} received ${heard}`,
+    `In ${promises.length === 1 ? 'it' : 'these'}, ${promiseReportsText(promises, names)}`,
+    ...discounts,
+  ];
+  if (isShort) return [...facts, tooFew, `Yet ${proposed}`].join('. ');
+  const votes = counted.filter((report) => report !== null);
+  const highest = votes.filter((vote) => votes.every((other) => compareBallots(vote.ballot, other.ballot) >= 0));
+  const rival = highest.find((vote) => vote.value !== proposal.value);
+  const rule = highest.length < votes.length ? ['The vote with the highest ballot wins'] : [];
+  if (rival === undefined && votes.length > 0) return [...facts, ...rule, `So ${proposed}`].join('. ');
+  if (rival !== undefined && !isProposalAllowed(counted, proposal.value, quorum.phase1))
+    return [
+      ...facts,
+      ...rule,
+      `So ${proposer} had to propose ${names.value(rival.value)}`,
+      `Instead, ${proposed}`,
+    ].join('. ');
+  const choice = highest.some((vote) => vote.value === proposal.value)
+    ? 'The highest of these ballots has two values, so the rule cannot tell which one to take'
+    : `Any quorum of the promises is enough, and one of them allows ${value}`;
+  return [...facts, choice, proposed].join('. ');
 }
 
 /**
- * Describes the accepted proposals that acceptors reported in their promises. Example: "a2 reported a vote for x in
- * ballot 1.p0".
+ * Describes the votes that acceptors reported in their promises, highest ballot first. Example: "a2 reported a vote for
+ * x in ballot 1.p0".
  */
 function promiseReportsText(promises: readonly ReceivedPromise[], certificateNames: CertificateNames): string {
   const texts = new Map<string, string[]>();
-  for (const { acceptor, report } of promises) {
-    if (report === null) continue;
+  const reporters = promises.flatMap(({ acceptor, report }) => (report === null ? [] : [{ acceptor, report }]));
+  for (const { acceptor, report } of reporters.sort((a, b) => compareBallots(b.report.ballot, a.report.ballot))) {
     const value = certificateNames.value(report.value);
     const text = `a vote for ${value} in ballot ${certificateNames.ballotText(report.ballot)}`;
     texts.set(text, [...(texts.get(text) ?? []), certificateNames.nodeLabel(acceptor)]);
@@ -257,28 +314,35 @@ function promiseReportsText(promises: readonly ReceivedPromise[], certificateNam
   return formatList([...texts].map(([text, labels]) => `${formatList(labels)} reported ${text}`));
 }
 
-function learnedDecisionSentences(
-  { knowers, votes, quorum, proposal }: Certificate,
-  certificateNames: CertificateNames,
-): readonly string[] {
+/** Says how a node came to take the value as chosen. */
+function learningText(knower: Knower, { votes, quorum, proposal }: Certificate, names: CertificateNames): string {
+  const { how, isFromOwnVote, lacksQuorum, votesFrom = [] } = knower;
+  if (how === 'recovered') return 'found the decision on disk after a restart';
+  if (how === 'told') {
+    if (votes.length >= quorum.phase2) return 'learned the value from another node';
+    return isFromOwnVote === true
+      ? 'assumed that its own vote had won when it heard of a decision in this slot'
+      : 'took the value from another node';
+  }
+  const { ballot } = knower.proposal;
+  const where = compareBallots(ballot, proposal.ballot) === 0 ? '' : ` in ballot ${names.ballotText(ballot)}`;
+  if (lacksQuorum !== true) return `learned the value by counting a quorum of votes${where}`;
+  const grounds =
+    votesFrom.length >= quorum.phase2
+      ? `after receiving votes from ${formatList(votesFrom.map(names.nodeLabel))}`
+      : 'without having received a quorum of votes for it';
+  return `treated the value as chosen${where} ${grounds}`;
+}
+
+function learnedDecisionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
+  const { knowers, votes, quorum, proposal } = certificate;
   if (knowers.length === 0)
     return ['No node has learned the value yet, because nobody has counted a quorum of votes for it.'];
-  const how = {
-    counted:
-      votes.length < quorum.phase2
-        ? 'treated the value as chosen without a quorum of votes'
-        : 'learned the value by counting a quorum of votes',
-    told: votes.length < quorum.phase2 ? 'took the value from another node' : 'learned the value from another node',
-    recovered: 'found the decision on disk after a restart',
-  } as const;
   const { ballotText, nodeLabel, time } = certificateNames;
-  const byWay = new Map<string, LearnedDecision[]>();
+  const byWay = new Map<string, Knower[]>();
   for (const way of ['counted', 'told', 'recovered'] as const) {
-    for (const knower of knowers.filter((each) => each.how === way)) {
-      const { ballot } = knower.proposal;
-      const isOther = way === 'counted' && compareBallots(ballot, proposal.ballot) !== 0;
-      getOrAdd(byWay, `${how[way]}${isOther ? ` in ballot ${ballotText(ballot)}` : ''}`, () => []).push(knower);
-    }
+    for (const knower of knowers.filter((each) => each.how === way))
+      getOrAdd(byWay, learningText(knower, certificate, certificateNames), () => []).push(knower);
   }
   const learned = [...byWay].flatMap(([words, [first, ...others]]) => {
     if (first === undefined) return [];

@@ -38,18 +38,22 @@ export type ProposalOrigin = {
   readonly atMs: number | null;
   /** The promises that the proposer had received before phase 2, in order. */
   readonly promises: readonly ReceivedPromise[];
-  /**
-   * The ballot of the earlier proposal whose value the proposer had to adopt. Null if the proposer was free to choose a
-   * value, or if no record shows the promises.
-   */
+  /** The ballot from which the proposer says that it took the value. Null if it proposed its own, or no record tells. */
   readonly adoptedFrom: Ballot | null;
+  /** Set if the ballot had already been used for this other value. */
+  readonly earlierValue?: string;
 };
+
+/** `lacksQuorum` is set if the node counted votes, but had not received a quorum of votes that count. */
+export type Knower = LearnedDecision & { readonly lacksQuorum?: true };
 
 export type Certificate = VoterSet & {
   readonly decree: Decree;
   readonly proposal: Proposal;
-  /** Votes for the value, oldest first. The value was chosen if there are at least `quorum.phase2` of them. */
+  /** The votes that count, oldest first. The value was chosen if there are at least `quorum.phase2` of them. */
   readonly votes: readonly Vote[];
+  /** The other votes that were sent for the proposal, each with its `discountReason`. Absent if there are none. */
+  readonly discountedVotes?: readonly Vote[];
   /** The chosen proposal, then the earlier proposal from which it took its value, and so on. */
   readonly chain: readonly ProposalOrigin[];
   /**
@@ -60,7 +64,7 @@ export type Certificate = VoterSet & {
   /** The client request from which a proposer first got this value. Null if the request is unknown. */
   readonly request: ClientSubmission | null;
   /** Nodes that learned the decision, in the order in which they learned it. */
-  readonly knowers: readonly LearnedDecision[];
+  readonly knowers: readonly Knower[];
   /** The commands in a slot of a log. */
   readonly commands?: readonly BatchedCall[];
   /** The acceptors that may still vote in this ballot, as they have promised no higher one. Absent once the run is over. */
@@ -81,10 +85,11 @@ export class DecisionCertifier {
   /** Null before the `run` record, and for a protocol whose decisions we cannot explain. */
   #fold: CertificateFold | null = null;
   #isOver = false;
+  readonly #nodesWithGap = new Set<NodeId | null>();
   readonly #order = new CausalOrder({
     deliver: (record, senderLost) => this.#fold?.observeRecord(record, senderLost),
-    // Ignores gaps in the trace. A certificate shows whatever records exist; reporting the gaps is the checker's job.
-    onGap: () => {},
+    // A certificate shows whatever records exist; reporting the gaps is the checker's job.
+    onGap: (node) => this.#nodesWithGap.add(node),
     onMissingCause: () => {},
   });
 
@@ -150,11 +155,11 @@ export class DecisionCertifier {
     return this.#valuesFromVotes(events).flatMap((value) => this.#certificate(events, value) ?? []);
   }
 
-  /** Returns the values that a quorum has accepted. */
+  /** Returns the values for which a quorum has voted, even if some of the votes do not count. */
   #valuesFromVotes(events: DecreeEvents): readonly string[] {
     const { quorum } = this.#votersOf(events.decree);
     const values = [...new Set([...events.proposals.values()].map(({ proposal }) => proposal.value))];
-    return values.filter((value) => firstChosenProposal(events, value, quorum.phase2) !== null);
+    return values.filter((value) => firstWithQuorum(castVotes(events), value, quorum.phase2) !== null);
   }
 
   progressOf(decree: Decree): DecreeProgress | null {
@@ -169,7 +174,7 @@ export class DecisionCertifier {
       ballot,
       promises: new Set(events.ballots.get(formatBallot(ballot))?.promises.map(({ acceptor }) => acceptor)).size,
       proposal: proposed?.proposal ?? null,
-      votes: proposed?.votes.length ?? 0,
+      votes: proposed === undefined ? 0 : this.#judged(events, proposed).votes.length,
     };
   }
 
@@ -179,12 +184,51 @@ export class DecisionCertifier {
     return this.#fold.votersOf(decree);
   }
 
+  /** Separates the votes that count from the others. */
+  #judged(
+    { decree }: DecreeEvents,
+    { proposal, votes }: ProposalEvents,
+  ): Tally & { readonly discounted: readonly Vote[] } {
+    // A missing record may be the one in which the acceptor stored its vote.
+    const isCertain = ({ acceptor, discountReason }: Vote): boolean =>
+      !this.#nodesWithGap.has(acceptor) || (discountReason !== 'unstored' && discountReason !== 'refused');
+    const judged = votes
+      .filter(isCertain)
+      .sort(byTime)
+      .map((vote): Vote => {
+        const discountReason = vote.discountReason ?? this.#fold?.lateDiscountOf?.(vote, decree);
+        return discountReason === undefined ? vote : { ...vote, discountReason };
+      });
+    return {
+      proposal,
+      votes: judged.filter(({ discountReason }) => discountReason === undefined),
+      discounted: judged.filter(({ discountReason }) => discountReason !== undefined),
+    };
+  }
+
+  /** A vote that the node received may be for another value in the same ballot. Those are left out of `votesFrom`. */
+  #judgedKnower(events: DecreeEvents, knower: LearnedDecision, quorum: number): Knower {
+    const { votesFrom, proposal } = knower;
+    if (votesFrom === undefined) return knower;
+    const { votes, discounted } = this.#judged(events, events.proposal(proposal));
+    const received = (those: readonly Vote[]) =>
+      votesFrom.filter((node) => those.some(({ acceptor }) => acceptor === node));
+    return received(votes).length >= quorum
+      ? knower
+      : { ...knower, votesFrom: received([...votes, ...discounted]), lacksQuorum: true };
+  }
+
   #certificate(events: DecreeEvents, value: string): Certificate | null {
     const { acceptors, quorum } = this.#votersOf(events.decree);
     const knowers = events.learnedDecisions.filter(({ proposal }) => proposal.value === value);
     knowers.sort(byTime);
-    const chosen = firstChosenProposal(events, value, quorum.phase2) ?? knowers[0]?.proposal;
-    if (chosen === undefined) return null;
+    const tallies = [...events.proposals.values()].map((each) => this.#judged(events, each));
+    const chosen =
+      firstWithQuorum(tallies, value, quorum.phase2) ??
+      knowers[0]?.proposal ??
+      firstWithQuorum(castVotes(events), value, quorum.phase2);
+    if (chosen === null) return null;
+    const { votes, discounted } = this.#judged(events, events.proposal(chosen));
     const chain = adoptionChainOf(events, chosen);
     const request = requestOf(events, value, chain);
     const commands = this.#fold?.callsOf?.(value);
@@ -197,23 +241,32 @@ export class DecisionCertifier {
       proposal: chosen,
       quorum,
       acceptors,
-      votes: [...events.proposal(chosen).votes].sort(byTime),
+      votes,
+      ...(discounted.length === 0 ? {} : { discountedVotes: discounted }),
       chain,
       submission: submissions.find(({ client }) => client === request?.client) ?? submissions[0] ?? null,
       request,
-      knowers,
+      knowers: knowers.map((knower) => this.#judgedKnower(events, knower, quorum.phase2)),
       ...(commands === undefined ? {} : { commands }),
       ...(this.#isOver ? {} : { unboundAcceptors: acceptors.filter(isUnbound) }),
     };
   }
 }
 
-/** Returns the first proposal of this value that a quorum accepted, or null. */
-function firstChosenProposal(events: DecreeEvents, value: string, quorum: number): Proposal | null {
-  const complete = ({ votes }: ProposalEvents): number =>
-    [...votes].sort(byTime)[quorum - 1]?.atMs ?? Number.POSITIVE_INFINITY;
-  let best: ProposalEvents | null = null;
-  for (const each of events.proposals.values()) {
+type Tally = { readonly proposal: Proposal; readonly votes: readonly Vote[] };
+
+/** A reply of an acceptor that refused the value is no vote at all. */
+const castVotes = (events: DecreeEvents): readonly Tally[] =>
+  [...events.proposals.values()].map(({ proposal, votes }) => ({
+    proposal,
+    votes: votes.filter(({ discountReason }) => discountReason !== 'refused'),
+  }));
+
+/** Returns the first proposal of this value that had a quorum of votes, or null. */
+function firstWithQuorum(tallies: readonly Tally[], value: string, quorum: number): Proposal | null {
+  const complete = ({ votes }: Tally): number => [...votes].sort(byTime)[quorum - 1]?.atMs ?? Number.POSITIVE_INFINITY;
+  let best: Tally | null = null;
+  for (const each of tallies) {
     if (each.proposal.value !== value || each.votes.length < quorum) continue;
     if (best === null || complete(each) < complete(best)) best = each;
   }
@@ -230,11 +283,13 @@ function adoptionChainOf(events: DecreeEvents, chosen: Proposal): readonly Propo
   while (ballot !== null) {
     const { proposal, phaseTwoStart }: ProposalEvents = events.proposal({ ballot, value: chosen.value });
     const adoptedFrom: Ballot | null = phaseTwoStart?.adoptedFrom ?? null;
+    const earlierValue = phaseTwoStart === null ? null : events.earlierValueOf(proposal);
     links.push({
       ballot: proposal.ballot,
       atMs: phaseTwoStart?.atMs ?? null,
       promises: phaseTwoStart?.promises ?? [],
       adoptedFrom,
+      ...(earlierValue === null ? {} : { earlierValue }),
     });
     ballot = adoptedFrom !== null && compareBallots(adoptedFrom, ballot) < 0 ? adoptedFrom : null;
   }

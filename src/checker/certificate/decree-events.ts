@@ -12,6 +12,7 @@ import {
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../collections/update.js';
+import type { DiscountReason } from '../verdict/counting.js';
 import type { StepEvent } from '../../views/trace/step-events.js';
 
 /** The voters of a decree or slot, and the sizes of their quorums. */
@@ -36,7 +37,12 @@ export type ClientCall = {
 export type BatchedCall = { readonly operation: string; readonly call: ClientCall | null };
 
 /** A promise that a proposer received for its ballot. */
-export type ReceivedPromise = { readonly acceptor: NodeId; readonly report: Proposal | null };
+export type ReceivedPromise = {
+  readonly acceptor: NodeId;
+  readonly report: Proposal | null;
+  /** Set if the promise does not count. */
+  readonly discountReason?: DiscountReason;
+};
 
 export type Vote = {
   readonly acceptor: NodeId;
@@ -55,6 +61,8 @@ export type Vote = {
    * `atMs`.
    */
   readonly isRecovered?: true;
+  /** Set if the vote does not count. */
+  readonly discountReason?: DiscountReason;
 };
 
 /**
@@ -65,6 +73,10 @@ export type LearnedDecision = {
   readonly node: NodeId;
   readonly proposal: Proposal;
   readonly how: 'counted' | 'told' | 'recovered';
+  /** For 'counted': the acceptors whose votes in the proposal's ballot the node had received. */
+  readonly votesFrom?: readonly NodeId[];
+  /** For 'told': set if the message said only that the slot is decided, and the node took the value from its own vote. */
+  readonly isFromOwnVote?: true;
   readonly atMs: number;
 };
 
@@ -122,6 +134,8 @@ export class DecreeEvents {
   readonly proposals = new Map<string, ProposalEvents>();
   readonly promises = new HighestPromises();
   readonly learnedDecisions: LearnedDecision[] = [];
+  /** The senders of the votes that a node has received in a ballot. */
+  readonly #receivedVotes = new Map<string, Set<NodeId>>();
 
   constructor(readonly decree: Decree) {}
 
@@ -132,6 +146,18 @@ export class DecreeEvents {
   proposal(proposal: Proposal): ProposalEvents {
     const key = `${formatBallot(proposal.ballot)} ${proposal.value}`;
     return getOrAdd(this.proposals, key, () => ({ proposal, phaseTwoStart: null, votes: [] }));
+  }
+
+  votesReceivedBy(node: NodeId, ballot: Ballot): Set<NodeId> {
+    return getOrAdd(this.#receivedVotes, `${node} ${formatBallot(ballot)}`, () => new Set());
+  }
+
+  /** Returns another value that was proposed first in the proposal's ballot, or null. */
+  earlierValueOf({ ballot, value }: Proposal): string | null {
+    const first = [...this.proposals.values()].find(
+      (each) => each.phaseTwoStart !== null && compareBallots(each.proposal.ballot, ballot) === 0,
+    );
+    return first === undefined || first.proposal.value === value ? null : first.proposal.value;
   }
 
   /**
@@ -195,7 +221,16 @@ export class LatestDecrees {
     return getOrAdd(this.#eventsByDecree, decree, () => new DecreeEvents(decree));
   }
 
-  recordLearned({ decree, proposal, counted }: StepEvent & { type: 'learned' }, { node, atMs }: StepRecord): void {
-    this.getOrAdd(decree)?.recordLearnedDecision({ node, proposal, how: counted ? 'counted' : 'told', atMs });
+  recordLearned({ decree, proposal, counted }: StepEvent & { type: 'learned' }, record: StepRecord): void {
+    const { node, atMs, input } = record;
+    const events = this.getOrAdd(decree);
+    if (events === null) return;
+    if (counted) {
+      const votesFrom = [...events.votesReceivedBy(node, proposal.ballot)];
+      events.recordLearnedDecision({ node, proposal, how: 'counted', atMs, votesFrom });
+      return;
+    }
+    const isFromOwnVote = input.type === 'message' && ['heartbeat', 'slot-accept'].includes(input.message.type);
+    events.recordLearnedDecision({ node, proposal, how: 'told', atMs, ...(isFromOwnVote ? { isFromOwnVote } : {}) });
   }
 }

@@ -11,6 +11,7 @@ import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatList, formatQuantity } from '../../views/words/words.js';
 import { getOrAdd } from '../../collections/update.js';
+import { type Discounted, discountSentences } from './counting.js';
 import type { TextOf } from '../../paxos/encoding/value-bytes.js';
 
 /** Identifies a trace record, so that a violation can cite it without keeping the whole record. */
@@ -68,6 +69,20 @@ export class Violations {
   /** Example: "x in ballot 2.p1". */
   proposalText({ ballot, value }: Proposal): string {
     return `${value} in ballot ${this.ballotText(ballot)}`;
+  }
+
+  /**
+   * Says who voted for a value, and why some of the votes do not count. Returns null if all
+   * of them count.
+   */
+  discountedVotesText(counted: readonly NodeId[], discounted: readonly Discounted[]): string | null {
+    if (discounted.length === 0) return null;
+    const label = (node: NodeId): string => this.label(node);
+    const voters = formatList(
+      [...counted, ...discounted.map(({ acceptor }) => acceptor)].toSorted((a, b) => a - b).map(label),
+    );
+    const sent = counted.length + discounted.length === 1 ? 'a vote' : 'votes';
+    return [`${voters} sent ${sent} for it`, ...discountSentences('vote', discounted, label)].join('. ');
   }
 
   /** Says that a restart lost a promise or a vote. `deed` is, for example, "promised ballot 2.p1". */
@@ -321,6 +336,10 @@ export const forbiddenProposalText = (who: string, what: string, hasQuorum: bool
     ? `${who} proposes ${what}, but a promise reported a vote for a different value. ${who} must reuse the ` +
       'reported value with the highest ballot'
     : `${who} proposes ${what}. This is unsafe, because ${who} does not have a quorum of promises`;
+
+/** Example: "only 1 vote counts". */
+export const countingVotesText = (count: number): string =>
+  count === 0 ? 'no vote counts' : `only ${formatQuantity(count, 'vote')} ${count === 1 ? 'counts' : 'count'}`;
 
 /** Example: "2 promises and 3 votes". */
 export const quorumAnswersText = ({ phase1, phase2 }: QuorumSizes): string =>

@@ -203,9 +203,9 @@ describe('certificates of broken or incomplete runs', () => {
     script.acts(l5, { type: 'decide', decree, proposal: proposal('4.1', 'z'), counted: true });
     expect(sentencesOf(script)[0]).toEqual(
       expect.arrayContaining([
-        'Ballot 4.p1: the recording does not show what was proposed in this ballot.',
+        'Ballot 4.p1: the recording shows no proposal of z in this ballot.',
         'The recording does not show which client submitted z.',
-        'No acceptor is known to have stored a vote for this value.',
+        'No acceptor is known to have voted for this value in ballot 4.p1.',
       ]),
     );
   });
@@ -215,8 +215,8 @@ describe('certificates of broken or incomplete runs', () => {
     if (certificate === undefined) throw new Error('no certificate');
     const chain = [{ ballot: b('2.1'), atMs: 6, promises: [], adoptedFrom: b('1.0') }];
     expect(certificateParts({ ...certificate, chain }, small).flatMap(({ sentences }) => sentences)).toContain(
-      'Ballot 2.p1: p1 proposed x at 0.006 s because an acceptor reported accepting this value in ballot 1.p0. ' +
-        'The recording does not show which acceptor.',
+      'Ballot 2.p1: p1 proposed x at 0.006 s, and took this value from ballot 1.p0. ' +
+        'The recording shows no promise that reported a vote in that ballot.',
     );
   });
 
@@ -246,6 +246,32 @@ describe('certificates of broken or incomplete runs', () => {
       expect.stringMatching(
         /^a3 accepted x in ballot 1\.p0 at some time before .* a3 found this vote on its disk after a restart\.$/,
       ),
+    );
+  });
+
+  test('a node that had not received a quorum of votes has not counted one, even if the value is chosen', () => {
+    const script = new TraceScript();
+    const prepared = script.prepares('1.0', 'x');
+    script.hears(p0, script.promises(a2, prepared, '1.0', null));
+    const proposed = script.proposes(script.promises(a3, prepared, '1.0', null), '1.0', 'x', null);
+    const vote = script.accepts(a2, proposed, '1.0', 'x');
+    script.accepts(a3, proposed, '1.0', 'x');
+    script.counts(l5, [vote, vote], 'decide', '1.0', 'x');
+    const [sentences = []] = sentencesOf(script);
+    expect(sentences[0]).toMatch(/^The value x was chosen/);
+    expect(sentences.at(-1)).toMatch(/^l5 treated the value as chosen without having received a quorum of votes/);
+  });
+
+  test('a proposer with more promises than a quorum may leave a reported vote aside', () => {
+    const { script } = interrupted(a2);
+    const prepared = script.prepares('2.1', 'y');
+    script.hears(p1, script.promises(a2, prepared, '2.1', proposal('1.0', 'x')));
+    script.hears(p1, script.promises(a3, prepared, '2.1', null));
+    const proposed = script.proposes(script.promises(a4, prepared, '2.1', null), '2.1', 'y', null);
+    const votes = [script.accepts(a3, proposed, '2.1', 'y'), script.accepts(a4, proposed, '2.1', 'y')];
+    script.counts(l5, votes, 'decide', '2.1', 'y');
+    expect(sentencesOf(script)[0]).toContainEqual(
+      expect.stringContaining('Any quorum of the promises is enough, and one of them allows y. p1 proposed y'),
     );
   });
 

@@ -25,7 +25,7 @@ test('a command that a second leader adopted is traced back to its client', () =
     [r2, []],
   ]);
   const proposed = script.proposesLog('2.1', 1, [command(2, 'put a 2')], '1.0');
-  script.acceptsLog(r1, proposed);
+  script.hears(r1, script.acceptsLog(r1, proposed));
   const vote = script.acceptsLog(r2, proposed);
   const proposal = { ballot: b('2.1'), value: command(2, 'put a 2') };
   script.hears(r1, vote, { type: 'decide', decree: slot(1), proposal, counted: true });

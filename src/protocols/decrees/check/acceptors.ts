@@ -8,6 +8,7 @@
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
+import { type Discounted, discountReasonText, unstoredVoteReason } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import {
@@ -57,10 +58,12 @@ export type BallotHistory = {
   /** The vote that completed the quorum; null before that. */
   quorumCompletedBy: EvidenceRecord | null;
   /**
-   * True if the proposer itself reported the proposal; we then check it against the promises that the proposer
-   * received. False if we inferred the proposal from another record.
+   * What showed the proposal first:
+   * - 'proposer': its proposer sent it. We then check it against the promises that the proposer received.
+   * - 'report': a promise reported a vote for it. The report may be false.
+   * - 'other': another record, such as a vote.
    */
-  readonly isReportedByProposer: boolean;
+  readonly source: 'proposer' | 'report' | 'other';
 };
 
 export type DecreeHistory = {
@@ -69,6 +72,8 @@ export type DecreeHistory = {
   /** Values whose submission may be in a lost part of the trace. They do not count as violations of validity. */
   readonly untraceableValues: Set<string>;
   readonly ballots: Map<number, BallotHistory>;
+  /** The votes that were sent, but are in no ballot's `voters`. Each is part of a violation. */
+  readonly discountedVotes: (Discounted & { readonly proposal: Proposal })[];
   /** The first proposal that a quorum accepted. */
   chosen: BallotHistory | null;
   readonly acceptors: Map<NodeId, AcceptorHistory>;
@@ -99,6 +104,7 @@ export class DecreeHistories {
       submittedValues: new Set(),
       untraceableValues: new Set(),
       ballots: new Map(),
+      discountedVotes: [],
       chosen: null,
       acceptors: new Map(),
       proposers: new Map(),
@@ -156,6 +162,18 @@ export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): Accepto
   }));
 }
 
+export const discountedVotesFor = (history: DecreeHistory, { ballot, value }: Proposal): readonly Discounted[] =>
+  history.discountedVotes.filter(
+    ({ proposal }) => proposal.value === value && compareBallots(proposal.ballot, ballot) === 0,
+  );
+
+/** Notes a vote that does not count. A repeated vote keeps its first reason, which is returned. */
+export function discountVote(history: DecreeHistory, proposal: Proposal, vote: Discounted): Discounted {
+  const known = discountedVotesFor(history, proposal).find(({ acceptor }) => acceptor === vote.acceptor);
+  if (known === undefined) history.discountedVotes.push({ ...vote, proposal });
+  return known ?? vote;
+}
+
 /** Checks a promise that an acceptor wrote to disk. */
 export function judgePromiseWritten(
   violations: Violations,
@@ -190,9 +208,12 @@ export function judgePromiseSent(
     const text = loweredPromiseText(violations, origin, ballot, promised.value);
     violations.addViolation('promise-monotone', text, before, sent);
   } else {
-    const text =
-      `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, ` +
-      'but has not stored this promise on its disk';
+    // An acceptor that has stored another promise may take the two ballots for equal, so its disk is not blamed.
+    const flaw =
+      promised === null
+        ? 'has not stored this promise on its disk'
+        : `does not record this promise. Its last recorded promise is for ballot ${violations.ballotText(promised.value)}`;
+    const text = `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, but ${flaw}`;
     violations.addMissingEvent('promise-monotone', text, before, sent);
   }
 }
@@ -228,19 +249,32 @@ export function judgeVote(
   const ballot = history.ballots.get(ballotKey(vote.ballot));
   if (ballot?.proposal.value === vote.value && ballot.voters.has(node)) return;
   const what = violations.proposalText(vote);
-  const accepted = history.acceptors.get(node)?.accepted ?? null;
+  const who = violations.label(node);
+  const { accepted, promised } = acceptorHistoryOf(history, node);
+  const { reason } = discountVote(history, vote, {
+    acceptor: node,
+    reason: unstoredVoteReason(vote.ballot, promised?.value ?? null),
+  });
+  const sent = evidence(origin, `${who} sent a vote for ${what}`);
+  if (reason === 'refused' && promised !== null) {
+    const higher = `it had promised the higher ballot ${violations.ballotText(promised.value)}`;
+    const text = `${who} does not accept ${what}, because ${higher}. Yet it replies "accepted"`;
+    violations.addMissingEvent('accept-respects-promise', text, promisedEvidence(violations, promised), sent);
+    return;
+  }
   const first =
     accepted === null
-      ? evidence(origin, `no record of ${violations.label(node)} storing a vote`)
-      : evidence(accepted.origin, `${violations.label(node)} accepted ${violations.proposalText(accepted.value)}`);
-  const isSecondValue = ballot !== undefined && ballot.proposal.value !== vote.value;
-  const flaw = isSecondValue ? 'that ballot already has another value' : 'has not stored this vote on its disk';
-  const text = `${violations.label(node)} announces that it accepted ${what}, but ${flaw}`;
+      ? evidence(origin, `no record of ${who} storing a vote`)
+      : evidence(accepted.origin, `${who} stored a vote for ${violations.proposalText(accepted.value)}`);
+  const flaw =
+    reason === 'unstored'
+      ? 'has not stored this vote on its disk'
+      : `this vote does not count, because ${discountReasonText(reason, [who])}`;
   violations.addMissingEvent(
     'accept-respects-promise',
-    text,
+    `${who} announces that it accepted ${what}, but ${flaw}`,
     first,
-    evidence(origin, `${violations.label(node)} voted for ${what}`),
+    sent,
   );
 }
 
@@ -255,7 +289,7 @@ export function judgeVoteFromOtherDisk(
   origin: EvidenceRecord,
   boot: EvidenceRecord,
 ): void {
-  const text = `${violations.label(node)} votes, although it forgot its promises when it lost its disk`;
+  const text = `${violations.label(node)} sends ${what}, although it has lost its disk, and with it its promises and votes`;
   const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
   violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
 }

@@ -1,5 +1,6 @@
 /** Collects the promises, proposals and votes of each decree, so that a certificate can explain its decision. */
-import type { NodeId } from '../../../paxos/ballot.js';
+import { unstoredVoteReason } from '../../../checker/verdict/counting.js';
+import type { Ballot, NodeId, Proposal } from '../../../paxos/ballot.js';
 import type { Input } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
@@ -15,6 +16,8 @@ import type {
 
 export class DecreeEventsFold {
   private readonly acceptors: ReadonlySet<NodeId>;
+  /** For each node that has lost its disk, its first incarnation without it. */
+  readonly #disklessSince = new Map<NodeId, number>();
 
   constructor(
     private readonly latest: LatestDecrees,
@@ -40,7 +43,12 @@ export class DecreeEventsFold {
 
   #boot(record: StepRecord, { recovered, canVote }: Extract<Input, { type: 'boot' }>): void {
     const { node, atMs } = record;
-    for (const { promises } of this.latest.allEvents()) promises.restart(node);
+    if (!canVote && !this.#disklessSince.has(node)) this.#disklessSince.set(node, record.incarnation);
+    for (const { promises, ballots } of this.latest.allEvents()) {
+      promises.restart(node);
+      // A restarted proposer knows nothing of the promises that it had received.
+      for (const each of ballots.values()) if (each.ballot.node === node) each.promises = [];
+    }
     for (const event of readDisk(recovered)) {
       if (!('decree' in event) || event.decree === null) continue;
       const events = this.latest.getOrAdd(event.decree);
@@ -50,10 +58,16 @@ export class DecreeEventsFold {
     }
   }
 
-  #promiseOrVote(events: DecreeEvents, { node, atMs }: StepRecord, event: StepEvent, isRecovered: boolean): void {
+  #lostDisk(node: NodeId, incarnation: number): { readonly discountReason?: 'lost-disk' } {
+    return incarnation >= (this.#disklessSince.get(node) ?? Infinity) ? { discountReason: 'lost-disk' } : {};
+  }
+
+  #promiseOrVote(events: DecreeEvents, record: StepRecord, event: StepEvent, isRecovered: boolean): void {
+    const { node, incarnation, atMs } = record;
     if (!this.acceptors.has(node)) return;
     if (event.type === 'accepted' && event.decree !== null) {
-      const vote = { acceptor: node, atMs, ...events.promises.beforeVoteOf(node), heardBy: null };
+      const before = events.promises.beforeVoteOf(node);
+      const vote = { acceptor: node, atMs, ...before, heardBy: null, ...this.#lostDisk(node, incarnation) };
       events.recordVote(event.proposal, isRecovered ? { ...vote, isRecovered } : vote);
     }
     if (event.type === 'promised' || event.type === 'accepted') events.promises.record(node, event.ballot);
@@ -67,8 +81,10 @@ export class DecreeEventsFold {
     if (message.type === 'promise' && message.ballot.node === record.node) {
       const ballot = events.ballot(message.ballot);
       const isHeard = ballot.promises.some(({ acceptor }) => acceptor === from);
-      if (!isHeard) ballot.promises.push({ acceptor: from, report: message.accepted });
+      const lostDisk = this.#lostDisk(from, record.cause?.incarnation ?? 0);
+      if (!isHeard) ballot.promises.push({ acceptor: from, report: message.accepted, ...lostDisk });
     }
+    if (message.type === 'accepted') events.votesReceivedBy(record.node, message.proposal.ballot).add(from);
     if (message.type === 'request') {
       events.recordRequest({ client: from, proposer: record.node, value: message.value, atMs: record.atMs });
     }
@@ -77,9 +93,7 @@ export class DecreeEventsFold {
 
   #event(record: StepRecord, event: StepEvent): void {
     const { node, atMs } = record;
-    // Record sent promises, too: a broken acceptor may send one that it never wrote to disk.
-    if (event.type === 'send' && event.message.type === 'promise' && this.acceptors.has(node))
-      this.latest.getOrAdd(event.message.decree)?.promises.record(node, event.message.ballot);
+    if (event.type === 'send') this.#sent(record, event.message);
     if (!('decree' in event) || event.decree === null) return;
     const events = this.latest.getOrAdd(event.decree);
     if (events === null) return;
@@ -94,16 +108,38 @@ export class DecreeEventsFold {
       case 'accepted':
         this.#promiseOrVote(events, record, event, false);
         break;
-      case 'propose': {
-        const promises = [...events.ballot(event.proposal.ballot).promises];
-        events.proposal(event.proposal).phaseTwoStart ??= { atMs, adoptedFrom: event.adoptedFrom, promises };
+      case 'propose':
+        recordProposal(events, event.proposal, { atMs, adoptedFrom: event.adoptedFrom });
         break;
-      }
       case 'learned':
         this.latest.recordLearned(event, record);
         break;
     }
   }
+
+  /** A broken node may send a promise or vote that it never stored, or another value when it resends a proposal. */
+  #sent({ node, atMs }: StepRecord, message: Message): void {
+    const events = 'decree' in message ? this.latest.getOrAdd(message.decree) : null;
+    if (events === null) return;
+    if (message.type === 'accept' && events.earlierValueOf(message.proposal) !== null)
+      recordProposal(events, message.proposal, { atMs, adoptedFrom: null });
+    if (!this.acceptors.has(node)) return;
+    if (message.type === 'promise') events.promises.record(node, message.ballot);
+    // A step stores its vote before it sends it, so a stored vote is already recorded.
+    if (message.type === 'accepted') {
+      const before = events.promises.beforeVoteOf(node);
+      const discountReason = unstoredVoteReason(message.proposal.ballot, before.promised);
+      events.recordVote(message.proposal, { acceptor: node, atMs, ...before, heardBy: null, discountReason });
+    }
+  }
+}
+
+function recordProposal(
+  events: DecreeEvents,
+  proposal: Proposal,
+  start: { atMs: number; adoptedFrom: Ballot | null },
+): void {
+  events.proposal(proposal).phaseTwoStart ??= { ...start, promises: [...events.ballot(proposal.ballot).promises] };
 }
 
 /** Reconstructs a client's request or an acceptor's vote from its message, if the sender's trace record is lost. */

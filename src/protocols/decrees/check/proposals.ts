@@ -6,13 +6,22 @@
 import { compareBallots, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import {
   compactEvidence,
+  countingVotesText,
   evidence,
   type EvidenceRecord,
   forbiddenProposalText,
   type Violations,
 } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
-import type { AcceptorHistory, BallotHistory, DecreeHistory, RetiredDecision } from './acceptors.js';
+import { isProposalAllowed } from '../../../checker/verdict/counting.js';
+import {
+  acceptorHistoryOf,
+  type BallotHistory,
+  type DecreeHistory,
+  discountedVotesFor,
+  type RetiredDecision,
+} from './acceptors.js';
+import type { StepRecord } from '../../../schema/trace.js';
 import type { Message } from '../../../paxos/message.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
 import { type ValueWithEvidence, compactValue, ballotKey } from '../../../checker/verdict/remembered-values.js';
@@ -120,7 +129,7 @@ export function judgeBallot(
   history: DecreeHistory,
   proposal: Proposal,
   origin: EvidenceRecord,
-  isReportedByProposer = false,
+  source: BallotHistory['source'] = 'other',
 ): BallotHistory | null {
   const key = ballotKey(proposal.ballot);
   const known = history.ballots.get(key);
@@ -130,7 +139,7 @@ export function judgeBallot(
       origin,
       voters: new Set(),
       quorumCompletedBy: null,
-      isReportedByProposer,
+      source,
     };
     history.ballots.set(key, ballot);
     if (history.chosen !== null) judgeHigherBallot(violations, history, history.chosen, ballot);
@@ -139,17 +148,29 @@ export function judgeBallot(
   if (known.proposal.value === proposal.value) return known;
   const ballot = violations.ballotText(proposal.ballot);
   const values = `${known.proposal.value} and ${proposal.value}`;
-  const text = `ballot ${ballot} is used for two values in ${decreeText(history.decree)}: ${values}`;
-  const first = evidence(known.origin, `ballot ${ballot} was used for the value ${known.proposal.value}`, {
-    slot: history.decree,
-  });
+  const first = ballotUseText(violations, known);
+  const second = ballotUseText(violations, { proposal, origin, source });
+  const text =
+    known.source === 'report' || source === 'report'
+      ? `ballot ${ballot} has two values in ${decreeText(history.decree)}: ${first}, and ${second}`
+      : `ballot ${ballot} is used for two values in ${decreeText(history.decree)}: ${values}`;
   violations.addViolation(
     'one-value-per-ballot',
     text,
-    first,
-    evidence(origin, `ballot ${ballot} was used for the value ${proposal.value}`),
+    evidence(known.origin, first, { slot: history.decree }),
+    evidence(origin, second),
   );
   return null;
+}
+
+/** Says what the record that showed the proposal first tells about it. */
+function ballotUseText(
+  violations: Violations,
+  { proposal, origin, source }: Pick<BallotHistory, 'proposal' | 'origin' | 'source'>,
+): string {
+  return source === 'report'
+    ? `${labelOrSupervisor(violations, origin.node)} reported a vote for ${violations.proposalText(proposal)}`
+    : `ballot ${violations.ballotText(proposal.ballot)} was used for the value ${proposal.value}`;
 }
 
 /** Counts a vote. The caller has checked that the acceptor is allowed to vote. */
@@ -171,9 +192,7 @@ export function countVote(
     for (const other of history.ballots.values()) judgeHigherBallot(violations, history, ballot, other);
   } else if (chosen.proposal.value !== proposal.value) {
     const values = `${chosen.proposal.value} and ${proposal.value}`;
-    // Keep this text the same as in `reportDisagreement`. Either place may detect the violation first, depending on
-    // whether the votes or the decisions arrive first.
-    const text = `two different values, ${values}, are decided in ${decreeText(history.decree)}`;
+    const text = `two different values, ${values}, are chosen in ${decreeText(history.decree)}`;
     const first = quorumEvidence(violations, history.decree, chosen);
     violations.addViolation('agreement', text, first, quorumEvidence(violations, history.decree, ballot));
   }
@@ -185,15 +204,14 @@ function judgeHigherBallot(
   chosen: BallotHistory,
   other: BallotHistory,
 ): void {
-  if (other.isReportedByProposer) return;
+  if (other.source === 'proposer') return;
   const { ballot, value } = other.proposal;
   if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) < 0) return;
-  const what = violations.proposalText(other.proposal);
+  const use = ballotUseText(violations, other);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
-  const text = `in decree ${decree}, a proposer proposes ${what}. This is unsafe, because ${lower}`;
-  const second = evidence(other.origin, `ballot ${violations.ballotText(ballot)} was used for the value ${value}`);
-  violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), second);
+  const text = `in decree ${decree}, ${use}. This is unsafe, because ${lower}`;
+  violations.addViolation('safe-at', text, quorumEvidence(violations, decree, chosen), evidence(other.origin, use));
 }
 
 function quorumEvidence(
@@ -202,7 +220,7 @@ function quorumEvidence(
   { proposal, origin, voters, quorumCompletedBy }: BallotHistory,
 ): Evidence {
   const quorum = [...voters].slice(0, violations.quorum.phase2);
-  const who = quorum.map((voter) => violations.label(voter)).join(', ');
+  const who = formatList(quorum.map((voter) => violations.label(voter)));
   return evidence(quorumCompletedBy ?? origin, `${who} had accepted ${violations.proposalText(proposal)}`, {
     slot,
     nodes: quorum,
@@ -227,23 +245,25 @@ export function judgeQuorum(
   const isSame = ballot?.proposal.value === proposal.value;
   const votes = isSame ? ballot.voters.size : 0;
   if (votes >= violations.quorum.phase2) return;
-  const what = violations.proposalText(proposal);
   const claim =
     `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
     `${violations.ballotText(proposal.ballot)}`;
-  const few = `${votes === 0 ? '' : 'only '}${formatQuantity(votes, 'acceptor')}`;
-  const isSecondValue = ballot !== undefined && !isSame;
-  const found = isSecondValue
-    ? 'that ballot already has another value. So the second value has 0 valid votes'
-    : `${few} accepted it in that ballot`;
-  const count = `${found}. A quorum needs ${violations.quorum.phase2}`;
   const nodes = isSame ? [...ballot.voters] : [];
-  const voters = nodes.map((voter) => violations.label(voter)).join(', ');
-  const accepted =
-    voters === ''
-      ? `${isSecondValue ? 'no vote counts for' : 'nobody had accepted'} ${what}`
-      : `${what} is proposed, but gets votes only from ${voters}`;
-  const first = evidence(ballot?.origin ?? origin, accepted, { slot: history.decree, nodes });
+  const uncounted = discountedVotesFor(history, proposal);
+  const discounted = violations.discountedVotesText(nodes, uncounted);
+  const needed = `A quorum needs ${violations.quorum.phase2}`;
+  const few = votes === 0 ? 'no acceptor' : `only ${formatQuantity(votes, 'acceptor')}`;
+  const count =
+    discounted === null
+      ? `${few} accepted it in that ballot. ${needed}`
+      : `${countingVotesText(votes)} for it. ${needed}. ${discounted}`;
+  const voters = formatList(
+    [...nodes, ...uncounted.map(({ acceptor }) => acceptor)].map((voter) => violations.label(voter)),
+  );
+  const use = ballot === undefined ? 'no record shows this ballot' : ballotUseText(violations, ballot);
+  const sent =
+    voters === '' ? `Nobody voted for ${proposal.value} in it` : `Votes for ${proposal.value} then came from ${voters}`;
+  const first = evidence(ballot?.origin ?? origin, `${use}. ${sent}`, { slot: history.decree, nodes });
   violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
 }
 
@@ -258,7 +278,7 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
-  const what = `${value} was decided in Paxos instance ${history.decree}`;
+  const what = `${value} was decided in ${decreeText(history.decree)}`;
   const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
@@ -304,17 +324,23 @@ export function judgeProposal(
   const promises = isSame ? proposer.promises : new Map<NodeId, Proposal | null>();
   if (isSame) proposer.hasSentAccept = true;
   else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
-  if (isProposalAllowed(promises, proposal.value, violations.quorum.phase1)) return;
+  if (isProposalAllowed([...promises.values()], proposal.value, violations.quorum.phase1)) return;
   const what = violations.proposalText(proposal);
   const who = violations.label(node);
   const text = forbiddenProposalText(who, what, promises.size >= violations.quorum.phase1);
   const heard = formatList(
-    [...promises].map(([from, report]) => `${violations.label(from)} (which had ${reportText(violations, report)})`),
+    [...promises].map(
+      ([from, report]) => `${violations.label(from)} (which reported ${reportText(violations, report)})`,
+    ),
   );
+  const received = heard === '' ? 'no promise' : `${promises.size === 1 ? 'a promise' : 'promises'} from ${heard}`;
   const first = evidence(
     origin,
-    heard === '' ? `${who} had received no promise` : `${who} had received promises from ${heard}`,
-    { slot: history.decree, nodes: [...promises.keys()] },
+    `for ballot ${violations.ballotText(proposal.ballot)}, ${who} had received ${received}`,
+    {
+      slot: history.decree,
+      nodes: [...promises.keys()],
+    },
   );
   violations.addMissingEvent('safe-at', text, first, evidence(origin, `${who} proposed ${what}`));
 }
@@ -322,21 +348,25 @@ export function judgeProposal(
 /** Checks that a promise reports the acceptor's highest-ballot accepted proposal. */
 export function judgePromiseReport(
   violations: Violations,
-  acceptor: AcceptorHistory,
+  history: DecreeHistory,
   message: PromiseMessage,
-  origin: EvidenceRecord,
+  origin: StepRecord,
 ): void {
-  const { accepted } = acceptor;
+  const { accepted } = acceptorHistoryOf(history, origin.node);
   const report = message.accepted;
   const order = compareReports(report, accepted?.value ?? null);
   if (order === 0) return;
   const promise = `promise for ballot ${violations.ballotText(message.ballot)}`;
-  const held = reportText(violations, accepted?.value ?? null);
-  const text =
-    `an acceptor misreports its highest vote. It had ${held}, but its ${promise} says that it ` +
-    `${reportText(violations, report)}`;
-  const first = evidence(accepted?.origin ?? origin, `the acceptor had ${held}`);
-  const second = evidence(origin, `the acceptor's ${promise} says that it ${reportText(violations, report)}`);
+  const who = violations.label(origin.node);
+  const told = `reports ${reportText(violations, report)}`;
+  const stored = accepted === null ? 'had stored no vote' : `had accepted ${violations.proposalText(accepted.value)}`;
+  const wasSent =
+    report !== null && discountedVotesFor(history, report).some(({ acceptor }) => acceptor === origin.node);
+  const text = wasSent
+    ? `in its ${promise}, ${who} ${told}. ${who} had sent that vote, but has not stored it on its disk`
+    : `${who} misreports its highest vote. It ${stored}, but its ${promise} ${told}`;
+  const first = evidence(accepted?.origin ?? origin, `${who} ${stored}`);
+  const second = evidence(origin, `${who}'s ${promise} ${told}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);
   else violations.addMissingEvent('safe-at', text, first, second);
 }
@@ -346,24 +376,8 @@ function compareReports(a: Proposal | null, b: Proposal | null): number {
   return compareBallots(a.ballot, b.ballot);
 }
 
-/**
- * Whether a proposer may propose `value`. The proposer may pick any quorum of its `promises`. If those promises list
- * accepted proposals, the one with the highest ballot must have `value`.
- */
-function isProposalAllowed(promises: ReadonlyMap<NodeId, Proposal | null>, value: string, quorum: number): boolean {
-  let cut: Proposal | null = null;
-  for (const report of promises.values()) {
-    if (report?.value === value && (cut === null || compareBallots(report.ballot, cut.ballot) > 0)) cut = report;
-  }
-  let members = 0;
-  for (const report of promises.values()) {
-    if (report === null || (cut !== null && compareBallots(report.ballot, cut.ballot) <= 0)) members++;
-  }
-  return members >= quorum;
-}
-
 const reportText = (violations: Violations, report: Proposal | null): string =>
-  report === null ? 'accepted nothing' : `accepted ${violations.proposalText(report)}`;
+  report === null ? 'no vote' : `a vote for ${violations.proposalText(report)}`;
 
 // Validity: every value that is proposed, chosen or decided was submitted by a client.
 

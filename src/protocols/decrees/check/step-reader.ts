@@ -163,11 +163,13 @@ export class DecreeStepReader {
     const { node } = record;
     if (message.type === 'accept') {
       judgeProposal(this.violations, history, node, message.proposal, record);
-      judgeBallot(this.violations, history, message.proposal, record, true);
+      judgeBallot(this.violations, history, message.proposal, record, 'proposer');
       return;
     }
     const start = this.#starts.get(node);
     if (start !== undefined && !start.canVote) {
+      if (message.type === 'accepted')
+        promises.discountVote(history, message.proposal, { acceptor: node, reason: 'lost-disk' });
       promises.judgeVoteFromOtherDisk(this.violations, node, voteText(message, this.violations), record, start.record);
       return;
     }
@@ -175,8 +177,8 @@ export class DecreeStepReader {
     else {
       const acceptor = promises.acceptorHistoryOf(history, node);
       promises.judgePromiseSent(this.violations, acceptor, message.ballot, record);
-      judgePromiseReport(this.violations, acceptor, message, record);
-      if (message.accepted !== null) judgeBallot(this.violations, history, message.accepted, record);
+      judgePromiseReport(this.violations, history, message, record);
+      if (message.accepted !== null) judgeBallot(this.violations, history, message.accepted, record, 'report');
     }
   }
 
@@ -247,7 +249,7 @@ export class DecreeStepReader {
       promises.judgeVoteFromOtherDisk(
         this.violations,
         from,
-        `a vote for ${this.violations.ballotText(ballot)}`,
+        `a promise or vote for ballot ${this.violations.ballotText(ballot)}`,
         record,
         start?.record ?? record,
       );
@@ -266,9 +268,9 @@ export class DecreeStepReader {
   /** Records a vote. It counts toward a quorum only if the acceptor still has its original disk (`seated`). */
   #vote(history: DecreeHistory, node: NodeId, seated: boolean, proposal: Proposal, record: StepRecord): void {
     const ballot = judgeBallot(this.violations, history, proposal, record);
-    if (ballot !== null && seated && this.violations.acceptors.has(node)) {
-      countVote(this.violations, history, ballot, node, record);
-    }
+    if (!seated || !this.violations.acceptors.has(node)) return;
+    if (ballot === null) promises.discountVote(history, proposal, { acceptor: node, reason: 'second-value' });
+    else countVote(this.violations, history, ballot, node, record);
   }
 
   #markUntraceable(history: DecreeHistory, value: string): void {

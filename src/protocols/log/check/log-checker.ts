@@ -128,17 +128,17 @@ class ReplicaLogChecker {
       if (effect.type === 'configured' && effect.configuration.number === 0)
         this.#replay.setFirstConfiguration(effect.configuration);
     }
-    if (this.#logProperties.appliedSlots.appliedSlotCount !== before) this.#advance(node, record);
+    if (this.#logProperties.appliedSlots.appliedSlotCount !== before) this.#advance(record);
     this.#reads(record);
   }
 
-  #advance(node: NodeId, record: StepRecord): void {
+  #advance(record: StepRecord): void {
     this.#replay.executeDecidedSlots();
     const { createdConfigurations } = this.#replay;
     for (; this.#configurationsCompared < createdConfigurations.length; this.#configurationsCompared++) {
       const configuration = createdConfigurations[this.#configurationsCompared];
       if (configuration === undefined) continue;
-      this.#logProperties.recordConfiguration(node, configuration, record);
+      this.#logProperties.recordConfiguration(null, configuration, record);
       this.#logProperties.configurations.confirmConfiguration(configuration.number);
     }
     this.#logProperties.configurations.judgeUnconfirmedConfigurations(this.#replay.nextSlot + this.#window);

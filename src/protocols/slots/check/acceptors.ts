@@ -11,6 +11,8 @@ import {
   evidence,
   quorumAnswersText,
 } from '../../../checker/verdict/violations.js';
+import type { Evidence } from '../../../checker/verdict/verdict.js';
+import type { DiscountReason } from '../../../checker/verdict/counting.js';
 import { type ValueWithEvidence, higherPromise } from '../../../checker/verdict/remembered-values.js';
 
 /** The state that an acceptor reported as persisted. After a restart, we check that this state is still on disk. */
@@ -221,12 +223,14 @@ export class Acceptors {
 // Collects the membership configurations that the nodes report. All nodes must agree on each configuration (R5 in
 // "Paxos Made Moderately Complex"), since the configuration defines a slot's quorums.
 
+type KnownConfiguration = ValueWithEvidence<MemberConfiguration> & { readonly node: NodeId | null };
+
 export class Configurations {
   /** Known configurations, oldest first. */
-  readonly #known: ValueWithEvidence<MemberConfiguration>[] = [];
+  readonly #known: KnownConfiguration[] = [];
   readonly #disks = new Set<string>();
   /** Reported configurations for which the checker has not yet found a membership command in the log. */
-  readonly #unconfirmed = new Set<ValueWithEvidence<MemberConfiguration>>();
+  readonly #unconfirmed = new Set<KnownConfiguration>();
   /** Caches the acceptors for which `wasEverMember` returned true, since that function runs for every vote. */
   readonly #knownMembers = new Set<Acceptor>();
 
@@ -265,23 +269,31 @@ export class Configurations {
     return isSeated;
   }
 
-  /** Records a reported configuration. Returns true if it was not known before. */
-  recordConfiguration(node: NodeId, configuration: MemberConfiguration, origin: EvidenceRecord): boolean {
+  /** Why an acceptor that was never a member has no vote: the members include its node with another disk, or not at all. */
+  outsiderReason({ node }: Acceptor): DiscountReason {
+    const isListed = this.#known.some(({ value }) => value.members.some((member) => member.node === node));
+    return isListed ? 'lost-disk' : 'not-member';
+  }
+
+  /**
+   * Records a configuration that `node` reported, or, if that is null, one that the checker computed from the log.
+   * Returns true if it was not known before.
+   */
+  recordConfiguration(node: NodeId | null, configuration: MemberConfiguration, origin: EvidenceRecord): boolean {
     const { number, members, quorums } = configuration;
     const known = this.#known.find(({ value }) => value.number === number);
+    const told = { value: configuration, origin, node };
     if (known !== undefined) {
-      if (configurationKey(known.value) !== configurationKey(configuration))
-        this.#reportDifference(known, node, configuration, origin);
+      if (configurationKey(known.value) !== configurationKey(configuration)) this.#reportDifference(known, told);
       return false;
     }
     if (quorums.phase1 + quorums.phase2 <= members.length) {
       const text =
         `a member list (configuration ${number}) lets ${members.length} members decide with only ` +
         `${quorumAnswersText(quorums)}. Quorums this small might not overlap`;
-      const shown = configurationEvidence(this.violations, origin, `${this.violations.label(node)} has`, configuration);
+      const shown = this.#evidenceOf(told);
       this.violations.addViolation('membership', text, shown, shown);
     }
-    const told = { value: configuration, origin };
     this.#known.push(told);
     if (number > 0) this.#unconfirmed.add(told);
     this.#known.sort((a, b) => a.value.number - b.value.number);
@@ -305,8 +317,7 @@ export class Configurations {
       this.#unconfirmed.delete(told);
       const change = `the cluster's member list changes at slot ${from} (to configuration ${number})`;
       const text = `${change}. Only a command in the log may change it, and no command did`;
-      const who = told.origin.node === null ? 'somebody' : this.violations.label(told.origin.node);
-      const first = configurationEvidence(this.violations, told.origin, `${who} has`, told.value);
+      const first = this.#evidenceOf(told);
       this.violations.addMissingEvent(
         'membership',
         text,
@@ -318,20 +329,18 @@ export class Configurations {
     }
   }
 
-  #reportDifference(
-    known: ValueWithEvidence<MemberConfiguration>,
-    node: NodeId,
-    configuration: MemberConfiguration,
-    origin: EvidenceRecord,
-  ): void {
+  #reportDifference(known: KnownConfiguration, told: KnownConfiguration): void {
+    const configuration = told.value;
     const hasSameQuorums = quorumAnswersText(known.value.quorums) === quorumAnswersText(configuration.quorums);
     const content = hasSameQuorums ? 'name different members or disks' : 'have different quorum sizes';
     const difference = known.value.from === configuration.from ? content : 'take effect at different slots';
     const text = `two member lists both claim to be configuration ${configuration.number}, but they ${difference}`;
-    const who = known.origin.node === null ? 'the log' : this.violations.label(known.origin.node);
-    const first = configurationEvidence(this.violations, known.origin, `${who} has`, known.value);
-    const second = configurationEvidence(this.violations, origin, `${this.violations.label(node)} has`, configuration);
-    this.violations.addViolation('membership', text, first, second);
+    this.violations.addViolation('membership', text, this.#evidenceOf(known), this.#evidenceOf(told));
+  }
+
+  #evidenceOf({ value, origin, node }: KnownConfiguration): Evidence {
+    const start = node === null ? 'the commands in the log give' : `${this.violations.label(node)} has`;
+    return configurationEvidence(this.violations, origin, start, value);
   }
 }
 

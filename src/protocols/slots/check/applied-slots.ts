@@ -105,7 +105,7 @@ export class AppliedSlots {
         ? 'Installing this snapshot undoes commands that were already applied'
         : 'A snapshot must cover exactly the slots that were applied';
       const text = `${label} ${verb} a snapshot of the slots below ${slot}, although ${label} has ${applied}. ${rule}`;
-      const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
+      const first = evidence(replica.origin, appliedBelowText(label, next));
       const second = evidence(origin, `the snapshot covers the slots below ${slot}`);
       this.violations.addMissingEvent(installed ? 'total-order' : 'snapshot-keeps-slots', text, first, second);
     }
@@ -227,7 +227,7 @@ export class AppliedSlots {
     if (replica !== undefined && next !== slot) {
       const label = this.violations.label(node);
       const text = `${label} applies slot ${slot} out of order: its next slot should be slot ${next}`;
-      const first = evidence(replica.origin, `${label} had applied the slots below ${next}`);
+      const first = evidence(replica.origin, appliedBelowText(label, next));
       this.violations.addMissingEvent(
         'total-order',
         text,
@@ -332,6 +332,9 @@ export class AppliedSlots {
     );
   }
 }
+
+const appliedBelowText = (label: string, slot: number): string =>
+  `${label} had applied ${slot === 0 ? 'no slot' : `the slots below ${slot}`}`;
 
 const chunkOf = (slot: number): number => Math.floor(slot / slotsPerChunk);
 

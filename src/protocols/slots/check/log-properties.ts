@@ -19,7 +19,15 @@ import {
 import { formatList } from '../../../views/words/words.js';
 import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
 import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
-import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';
+import {
+  ChosenValues,
+  type Candidate,
+  discountVote,
+  recordValueText,
+  type SlotHistory,
+  SlotLedger,
+  valueTextOf,
+} from './slots.js';
 import { PhaseOne } from './phase-one.js';
 import { AppliedSlots, type ReportedSnapshot, type RecomputeDigest } from './applied-slots.js';
 
@@ -115,9 +123,11 @@ export class LogProperties {
     return this.acceptors.recordBoot(node, disk, held, origin);
   }
 
-  recordConfiguration(node: NodeId, configuration: MemberConfiguration, origin: EvidenceRecord): void {
+  /** `node` is null for a configuration that the checker computed from the log. */
+  recordConfiguration(node: NodeId | null, configuration: MemberConfiguration, origin: EvidenceRecord): void {
     if (!this.configurations.recordConfiguration(node, configuration, origin)) return;
-    if (configuration.number === 0 && !this.isBroadcast) this.#judgeFirstConfiguration(node, configuration, origin);
+    if (node !== null && configuration.number === 0 && !this.isBroadcast)
+      this.#judgeFirstConfiguration(node, configuration, origin);
     if (configuration.from < this.appliedSlots.highestAppliedSlot + this.#window)
       this.chosenValues.recountVotesFromSlot(configuration.from);
   }
@@ -145,6 +155,9 @@ export class LogProperties {
       slotProposalText(this.violations.batchOrDigestText(digest, text), slot, this.violations.ballotText(ballot));
     this.acceptors.recordAccepted(acceptor, ballot, slot, words, origin);
     if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
+      const history = this.slots.findHistory(slot);
+      const reason = this.configurations.outsiderReason(acceptor);
+      if (history !== null) discountVote(history, { acceptor: acceptor.node, reason, ballot, digest });
       this.#reportVoteOfNonMember(acceptor, slot, words(), origin);
       return;
     }
@@ -167,7 +180,10 @@ export class LogProperties {
     }
     if (text !== null && history.textDigest !== digest) recordValueText(history, digest, text);
     const candidate = this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
-    if (candidate === null) return;
+    if (candidate === null) {
+      discountVote(history, { acceptor: acceptor.node, reason: 'second-value', ballot, digest });
+      return;
+    }
     this.chosenValues.recordVote(history, candidate, acceptor, origin);
     if (history.firstAppliedBy !== null) this.#judgeSeat(history, candidate, acceptor, origin);
   }
@@ -279,10 +295,10 @@ export class LogProperties {
 
   #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const text =
-      `${label} accepts ${words}, but is not a member of the cluster. ` +
-      `Only members may vote, and a node that loses its disk is no longer a member`;
-    const first = evidence(origin, `no member list includes ${label} with its current disk`, {
+    const hasLostDisk = this.configurations.outsiderReason(acceptor) === 'lost-disk';
+    const rule = `Only members may vote${hasLostDisk ? ', and a node that loses its disk is no longer a member' : ''}`;
+    const text = `${label} accepts ${words}, but is not a member of the cluster. ${rule}`;
+    const first = evidence(origin, `no member list includes ${label}${hasLostDisk ? ' with its current disk' : ''}`, {
       slot,
       nodes: [acceptor.node],
     });
@@ -299,8 +315,9 @@ export class LogProperties {
     }
   }
 
-  #judgeSeat(history: SlotHistory, { ballot, digest }: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
+  #judgeSeat(history: SlotHistory, candidate: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
     if (this.isBroadcast) return;
+    const { ballot, digest } = candidate;
     const configuration = this.configurations.configurationAt(history.slot);
     // Here we check only that the voter's node id belongs to a member. The voter's disk id is checked in
     // `recordAccepted`.
@@ -315,7 +332,13 @@ export class LogProperties {
       { slot: history.slot, nodes: [acceptor.node] },
     );
     // The record of a later configuration may be missing.
-    this.violations.addMissingEvent('membership', text, first, evidence(origin, `${label} accepted ${what}`));
+    const vote = candidate.votes[candidate.voters.indexOf(acceptor)] ?? origin;
+    this.violations.addMissingEvent(
+      'membership',
+      text,
+      first,
+      evidence(vote, `${label} accepted ${what}`, { listedNode: origin.node }),
+    );
   }
 
   /** Checks that the initial members and their quorums are those of the preset. */
@@ -356,8 +379,7 @@ export class LogProperties {
     node: NodeId,
     origin: EvidenceRecord,
   ): void {
-    const words = (each: number): string =>
-      this.violations.batchOrDigestText(each, known.textDigest === each ? known.valueText : null);
+    const words = (each: number): string => this.violations.batchOrDigestText(each, valueTextOf(known, each));
     const label = this.violations.label(node);
     const text = `${label} applies ${words(digest)} in slot ${known.slot}, but ${words(chosen.digest)} was chosen`;
     const second = evidence(origin, `${label} applied ${words(digest)} in slot ${known.slot}`, { slot: known.slot });

@@ -8,7 +8,8 @@
  * The full check needs trace level `steps`. At level `decisions`, we check only that the leader counted enough
  * promises.
  */
-import { type Ballot, type NodeId, type Proposal, type Slot, compareBallots } from '../../../paxos/ballot.js';
+import { isProposalAllowed } from '../../../checker/verdict/counting.js';
+import type { Ballot, NodeId, Proposal, Slot } from '../../../paxos/ballot.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import {
   type Violations,
@@ -145,7 +146,8 @@ export class PhaseOne {
     const heard = [...(this.#leaderships.get(ballotKey(ballot))?.completePromises.values() ?? [])];
     const counted = heard.filter((each) => each.firstSlot <= slot && isMemberOf(configuration, each.acceptor));
     const { phase1 } = configuration.quorums;
-    if (isProposalAllowed(counted, slot, value, phase1) || this.#skipsForgotten(ballot)) return;
+    const votes = counted.map(({ reports }) => reports.get(slot) ?? null);
+    if (isProposalAllowed(votes, value, phase1) || this.#skipsForgotten(ballot)) return;
     const what = slotProposalText(
       this.violations.batchOrDigestText(0, value),
       slot,
@@ -156,12 +158,9 @@ export class PhaseOne {
     const reports = heard.map((each) => {
       const from = each.acceptor.node;
       const promise = `The promise from ${from === node ? `${who} itself` : this.violations.label(from)}`;
-      if (!isMemberOf(configuration, each.acceptor))
-        return (
-          `${promise} does not count, because this slot's member list ` +
-          `does not include ${this.violations.label(from)} with its current disk`
-        );
-      return `${promise} ${this.#reportText(each, slot)}`;
+      if (isMemberOf(configuration, each.acceptor)) return `${promise} ${this.#reportText(each, slot)}`;
+      const disk = configuration.members.some((member) => member.node === from) ? ' with its current disk' : '';
+      return `${promise} does not count, because this slot's member list does not include ${this.violations.label(from)}${disk}`;
     });
     const first =
       reports.length === 0
@@ -222,22 +221,4 @@ export class PhaseOne {
 
 function raiseRound(rounds: Map<number, number>, { node, round }: Ballot): void {
   rounds.set(node, Math.max(rounds.get(node) ?? round, round));
-}
-
-/**
- * Whether a leader may propose `value` in `slot`. The leader may pick any quorum among its promises (`counted`). The
- * picked promises must list no vote for the slot, or their highest-ballot vote must be for `value`.
- */
-function isProposalAllowed(counted: readonly PromiseInParts[], slot: Slot, value: string, quorum: number): boolean {
-  let cut: Ballot | null = null;
-  for (const { reports } of counted) {
-    const report = reports.get(slot);
-    if (report?.value === value && (cut === null || compareBallots(report.ballot, cut) > 0)) cut = report.ballot;
-  }
-  let members = 0;
-  for (const { reports } of counted) {
-    const report = reports.get(slot);
-    if (report === undefined || (cut !== null && compareBallots(report.ballot, cut) <= 0)) members++;
-  }
-  return members >= quorum;
 }

@@ -10,7 +10,7 @@ import type { StepRecord } from '../../../schema/trace.js';
 import { evidence, type EvidenceRecord, slotProposalText } from '../../../checker/verdict/violations.js';
 import type { Acceptor, DurableState } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
-import { type Candidate, recordValueText, type SlotHistory, valueTextOf } from './slots.js';
+import { type Candidate, recordValueText, type SlotHistory, valueTextOf, voteEvidence } from './slots.js';
 
 /** The content of a disk. Also used for a checkpoint, which replaces everything on the disk. */
 export type DiskContent = {
@@ -217,7 +217,7 @@ function judgeVotesOnDisk(
       votedBallot,
     );
     const text = lossText(`accepted ${what}`);
-    const first = evidence(vote.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
+    const first = voteEvidence(history, vote, acceptor, `${label} had accepted ${what}`);
     const keptText = logProperties.violations.batchOrDigestText(0, kept?.value ?? '');
     const holds = isOther
       ? `${label}'s disk has a different value for slot ${slot}: ${keptText}`

@@ -7,7 +7,6 @@ import {
   type Decree,
   type NodeId,
   type Proposal,
-  type Slot,
   compareBallots,
   decreeNumber,
   formatBallot,
@@ -23,16 +22,23 @@ import {
   HighestPromises,
   type LatestDecrees,
   type ReceivedPromise,
+  type Vote,
   type VoterSet,
   type BatchedCall,
   type ClientCall,
 } from '../../../checker/certificate/decree-events.js';
+import type { DiscountReason } from '../../../checker/verdict/counting.js';
+import { digestOfText } from '../../../paxos/encoding/digest.js';
 import { diskContentOf } from './recovery.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 
 type PromiseReport = {
   readonly acceptor: NodeId;
+  readonly disk: string | undefined;
+  /** The numbers of the parts that have not arrived. */
+  readonly missingParts: Set<number>;
+  readonly stateVersion: number;
   /** First slot that the promise covers. */
   readonly firstSlot: number;
   readonly proposalsBySlot: Map<number, Proposal>;
@@ -43,8 +49,11 @@ const callsMax = 20_000;
 
 export class SlotEventsFold {
   readonly #configurations: MemberConfiguration[] = [];
-  /** Promises, keyed by ballot and then by acceptor. */
-  readonly #promises = new Map<string, Map<NodeId, PromiseReport>>();
+  /** Promises, keyed by the ballot and its proposer's incarnation, and then by the acceptor and its disk. */
+  readonly #promises = new Map<string, Map<string, PromiseReport>>();
+  /** The disk of each node's latest start. */
+  readonly #disks = new Map<NodeId, string | undefined>();
+  readonly #disksOfVotes = new WeakMap<Vote, string | undefined>();
   readonly #highestPromises = new HighestPromises();
   readonly #calls = new Map<string, ClientCall>();
 
@@ -58,6 +67,22 @@ export class SlotEventsFold {
     const configuration = this.#configurations.findLast(({ from }) => from <= slot);
     if (configuration === undefined) return { acceptors: this.log.members, quorum: this.log.quorums };
     return { acceptors: configuration.members.map(({ node }) => node), quorum: configuration.quorums };
+  }
+
+  /** The members of a slot may become known only after its votes. */
+  lateDiscountOf(vote: Vote, slot: Decree): DiscountReason | undefined {
+    return this.#outsiderReason(vote.acceptor, this.#disksOfVotes.get(vote), slot);
+  }
+
+  /** Returns undefined for a member, and also if the records do not show the slot's members. */
+  #outsiderReason(node: NodeId, disk: string | undefined, slot: number): DiscountReason | undefined {
+    const configuration = this.#configurations.findLast(({ from }) => from <= slot);
+    if (configuration === undefined) return undefined;
+    if (!configuration.members.some((member) => member.node === node)) return 'not-member';
+    const isKnown = this.#configurations.some(({ members }) =>
+      members.some((each) => each.node === node && each.disk === disk),
+    );
+    return disk === undefined || isKnown ? undefined : 'lost-disk';
   }
 
   promisesIn(): HighestPromises {
@@ -75,14 +100,16 @@ export class SlotEventsFold {
     if (record.kind !== 'step') return;
     const { input } = record;
     if (input.type === 'boot') this.#boot(record, input);
-    if (input.type === 'message') this.#message(record, input.from, input.message, senderLost);
+    if (input.type === 'message') this.#message(record, input, senderLost);
     for (const effect of record.effects) this.#event(record, readEffect(effect));
   }
 
-  #boot({ node, atMs }: StepRecord, { recovered }: Input & { type: 'boot' }): void {
+  #boot({ node, atMs }: StepRecord, { recovered, disk }: Input & { type: 'boot' }): void {
+    this.#disks.set(node, disk);
     const held = diskContentOf(recovered);
     for (const [slot, proposal] of held.accepted) {
       const vote = { acceptor: node, atMs, promised: null, heardBy: null, isRecovered: true } as const;
+      this.#disksOfVotes.set(vote, disk);
       this.latest.getOrAdd(decreeNumber(slot))?.recordVote(proposal, vote);
     }
     for (const [slot, proposal] of held.accepted) {
@@ -93,27 +120,42 @@ export class SlotEventsFold {
     if (held.promised !== null) this.#highestPromises.record(node, held.promised);
   }
 
-  #message(record: StepRecord, from: NodeId, message: Message, senderLost: boolean): void {
-    if (message.type === 'slot-promise' && nodeOfMemberId(message.ballot.node) === record.node) {
-      const key = formatBallot(message.ballot);
-      const ofBallot = getOrAdd(this.#promises, key, () => new Map());
-      const first = Math.max(message.from, message.compactedBelow);
-      const known = ofBallot.get(from) ?? {
-        acceptor: from,
-        firstSlot: first,
-        proposalsBySlot: new Map<number, Proposal>(),
-      };
-      ofBallot.set(from, known);
-      for (const { slot, proposal } of message.pvalues) known.proposalsBySlot.set(slot, proposal);
-      keepNewest(this.#promises, ballotsMax);
+  #message(record: StepRecord, input: Input & { type: 'message' }, senderLost: boolean): void {
+    const { from, message } = input;
+    if (message.type === 'slot-promise' && nodeOfMemberId(message.ballot.node) === record.node)
+      this.#promisePart(record, input, message);
+    if (message.type !== 'slot-accepted' && message.type !== 'broadcast-accepted') return;
+    const digests = message.type === 'broadcast-accepted' ? message.digests : null;
+    const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
+    for (let index = 0; index < count; index++) {
+      const events = this.latest.getOrAdd(decreeNumber(message.first + index));
+      if (events === null) continue;
+      events.votesReceivedBy(record.node, message.ballot).add(from);
+      const proposal = senderLost ? proposalAt(events, message.ballot, digests?.[index]) : null;
+      if (proposal !== null)
+        events.recordVote(proposal, { acceptor: from, atMs: record.atMs, promised: null, heardBy: record.node });
     }
-    if (!senderLost || message.type !== 'slot-accepted') return;
-    for (let slot: number = message.first; slot < message.first + message.count; slot++) {
-      const events = this.latest.eventsOf(decreeNumber(slot));
-      const proposal = events === null ? null : proposalAt(events, message.ballot);
-      const vote = { acceptor: from, atMs: record.atMs, promised: null, heardBy: record.node };
-      if (proposal !== null) events?.recordVote(proposal, vote);
+  }
+
+  #promisePart(
+    record: StepRecord,
+    { from, disk }: Input & { type: 'message' },
+    message: Message & { type: 'slot-promise' },
+  ): void {
+    const { ballot, stateVersion, part, parts, pvalues } = message;
+    const ofBallot = getOrAdd(this.#promises, promisesKey(ballot, record), () => new Map<string, PromiseReport>());
+    keepNewest(this.#promises, ballotsMax);
+    const firstSlot = Math.max(message.from, message.compactedBelow);
+    const key = `${from} ${disk}`;
+    let known = ofBallot.get(key);
+    if (known?.missingParts.size === 0) return;
+    if (known?.stateVersion !== stateVersion || known.firstSlot !== firstSlot) {
+      const missingParts = new Set(Array.from({ length: parts }, (_, index) => index));
+      known = { acceptor: from, disk, missingParts, stateVersion, firstSlot, proposalsBySlot: new Map() };
+      ofBallot.set(key, known);
     }
+    known.missingParts.delete(part);
+    for (const { slot, proposal } of pvalues) known.proposalsBySlot.set(slot, proposal);
   }
 
   #event(record: StepRecord, event: StepEvent): void {
@@ -125,16 +167,25 @@ export class SlotEventsFold {
       case 'accepted': {
         const { ballot, first, values } = event;
         const vote = { acceptor: node, atMs, ...this.#highestPromises.beforeVoteOf(node), heardBy: null };
+        this.#disksOfVotes.set(vote, this.#disks.get(node));
         for (const [index, value] of values.entries())
           this.latest.getOrAdd(decreeNumber(first + index))?.recordVote({ ballot, value }, vote);
         this.#highestPromises.record(node, ballot);
         break;
       }
-      case 'propose': {
-        const { decree, proposal, adoptedFrom } = event;
-        const promises = this.#promisesFor(proposal.ballot, decree);
-        const events = this.latest.getOrAdd(decree);
-        if (events !== null) events.proposal(proposal).phaseTwoStart ??= { atMs, adoptedFrom, promises };
+      case 'propose':
+        this.#propose(record, event);
+        break;
+      case 'send': {
+        // A broken leader may send another value when it resends a proposal.
+        const { message } = event;
+        if (message.type !== 'slot-accept') break;
+        for (const [index, value] of message.values.entries()) {
+          const decree = decreeNumber(message.first + index);
+          const proposal = { ballot: message.ballot, value };
+          if (this.latest.eventsOf(decree)?.earlierValueOf(proposal) != null)
+            this.#propose(record, { type: 'propose', decree, proposal, adoptedFrom: null });
+        }
         break;
       }
       case 'learned':
@@ -154,15 +205,26 @@ export class SlotEventsFold {
     }
   }
 
-  #promisesFor(ballot: Ballot, slot: Slot): readonly ReceivedPromise[] {
-    const ofBallot = [...(this.#promises.get(formatBallot(ballot))?.values() ?? [])];
-    return ofBallot
-      .filter(({ firstSlot }) => firstSlot <= slot)
-      .map(({ acceptor, proposalsBySlot }) => ({ acceptor, report: proposalsBySlot.get(slot) ?? null }));
+  #propose(record: StepRecord, { decree, proposal, adoptedFrom }: StepEvent & { type: 'propose' }): void {
+    const events = this.latest.getOrAdd(decree);
+    if (events === null) return;
+    const promises = [...(this.#promises.get(promisesKey(proposal.ballot, record))?.values() ?? [])]
+      .filter(({ firstSlot }) => firstSlot <= decree)
+      .map(({ acceptor, disk, missingParts, proposalsBySlot }): ReceivedPromise => {
+        const promise = { acceptor, report: proposalsBySlot.get(decree) ?? null };
+        const discountReason = missingParts.size > 0 ? 'incomplete' : this.#outsiderReason(acceptor, disk, decree);
+        return discountReason === undefined ? promise : { ...promise, discountReason };
+      });
+    events.proposal(proposal).phaseTwoStart ??= { atMs: record.atMs, adoptedFrom, promises };
   }
 }
 
-function proposalAt({ proposals }: DecreeEvents, ballot: Ballot): Proposal | null {
-  for (const { proposal } of proposals.values()) if (compareBallots(proposal.ballot, ballot) === 0) return proposal;
+const promisesKey = (ballot: Ballot, { incarnation }: StepRecord): string => `${formatBallot(ballot)} ${incarnation}`;
+
+function proposalAt({ proposals }: DecreeEvents, ballot: Ballot, digest: number | undefined): Proposal | null {
+  for (const { proposal } of proposals.values()) {
+    if (compareBallots(proposal.ballot, ballot) !== 0) continue;
+    if (digest === undefined || digest === digestOfText(proposal.value)) return proposal;
+  }
   return null;
 }

@@ -15,6 +15,7 @@ import {
 import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
 import { keepNewest } from '../../../collections/update.js';
 import { formatList } from '../../../views/words/words.js';
+import type { Discounted } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 
 /** A value that was proposed in one ballot and slot, and the acceptors that accepted it. */
@@ -23,21 +24,25 @@ export type Candidate = {
   readonly digest: number;
   readonly origin: EvidenceRecord;
   readonly voters: Acceptor[];
-  /** The vote that completed the quorum. Until there is a quorum, the latest vote. Null before the first vote. */
-  lastVote: EvidenceRecord | null;
-  /** The length of `voters` at the time of `lastVote`. Violation messages name only these first voters. */
-  votesAtLastVote: number;
+  /** The record of each vote: `votes[i]` is that of `voters[i]`. */
+  readonly votes: EvidenceRecord[];
+  /** The length of `voters` when the value was chosen, or else now. Violation messages name only these first voters. */
+  votesUntilChosen: number;
   /** Whether we have checked this proposal against phase 1. Also true if the trace shows too little for the check. */
   isProposalJudged: boolean;
   /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
   isConflictReported?: true;
-  /** Whether the ballot was also used for another value in this slot. Votes for that value are not in `voters`. */
-  hasSecondValue?: true;
+  /** Whether a node took the value as chosen in this ballot while the slot had no chosen value. */
+  isTakenAsChosen?: true;
 };
+
+export type DiscountedVote = Discounted & Pick<Candidate, 'ballot' | 'digest'>;
 
 export type SlotHistory = {
   readonly slot: Slot;
   readonly candidates: Candidate[];
+  /** The votes that were stored, but are in no candidate's `voters`. Each is part of a violation. */
+  discountedVotes?: DiscountedVote[];
   /** The first proposal that a quorum accepted. */
   chosen: Candidate | null;
   /** The first replica that reported the slot as applied, with the digest of the value. */
@@ -203,6 +208,27 @@ export function candidateAt(history: SlotHistory, ballot: Ballot): Candidate | n
   return null;
 }
 
+/** Notes a vote that does not count. A repeated vote keeps its first reason. */
+export function discountVote(history: SlotHistory, vote: DiscountedVote): void {
+  if (discountedVoteOf(history, vote.acceptor, vote.ballot)?.digest === vote.digest) return;
+  history.discountedVotes ??= [];
+  history.discountedVotes.push(vote);
+}
+
+export const discountedVoteOf = (history: SlotHistory, node: NodeId, ballot: Ballot): DiscountedVote | undefined =>
+  history.discountedVotes?.findLast((vote) => vote.acceptor === node && compareBallots(vote.ballot, ballot) === 0);
+
+/** Cites the record of the acceptor's vote for the candidate. */
+export function voteEvidence(
+  { slot }: SlotHistory,
+  { origin, voters, votes }: Candidate,
+  acceptor: Acceptor,
+  text: string,
+): Evidence {
+  const vote = votes[voters.indexOf(acceptor)] ?? origin;
+  return evidence(vote, text, { slot, nodes: [acceptor.node], listedNode: origin.node });
+}
+
 export function recordValueText(history: SlotHistory, digest: number, text: string): void {
   if (history.valueText === null) {
     history.valueText = text;
@@ -259,8 +285,8 @@ export class ChosenValues {
         digest,
         origin: compactEvidence(origin),
         voters: [],
-        lastVote: null,
-        votesAtLastVote: 0,
+        votes: [],
+        votesUntilChosen: 0,
         isProposalJudged: false,
       };
       history.candidates.push(candidate);
@@ -268,7 +294,6 @@ export class ChosenValues {
       return candidate;
     }
     if (known.digest === digest) return known;
-    known.hasSecondValue = true;
     const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
     const ballotText = this.violations.ballotText(ballot);
     const text = `ballot ${ballotText} is used for two values in slot ${history.slot}: ${words}`;
@@ -300,9 +325,9 @@ export class ChosenValues {
     const { voters } = candidate;
     if (voters.includes(acceptor)) return;
     voters.push(acceptor);
+    candidate.votes.push(compactEvidence(origin));
     if (history.chosen === candidate) return;
-    candidate.lastVote = compactEvidence(origin);
-    candidate.votesAtLastVote = voters.length;
+    candidate.votesUntilChosen = voters.length;
     this.markChosenIfQuorum(history, candidate);
   }
 
@@ -347,13 +372,13 @@ export class ChosenValues {
   }
 
   quorumEvidence(history: SlotHistory, candidate: Candidate): Evidence {
-    const { ballot, digest, origin, voters, lastVote, votesAtLastVote } = candidate;
-    const nodes = voters.slice(0, votesAtLastVote).map(({ node }) => node);
+    const { ballot, digest, origin, voters, votes, votesUntilChosen } = candidate;
+    const nodes = voters.slice(0, votesUntilChosen).map(({ node }) => node);
     const who = formatList(nodes.map((node) => this.violations.label(node)));
     const what = `${this.#words(history, digest)} in ballot ${this.violations.ballotText(ballot)}`;
     return evidence(
-      lastVote ?? origin,
-      voters.length === 0 ? `nobody had accepted ${what}` : `${who} had accepted ${what}`,
+      votes[votesUntilChosen - 1] ?? origin,
+      voters.length === 0 ? `no vote counts for ${what}` : `${who} had accepted ${what}`,
       { slot: history.slot, nodes },
     );
   }
@@ -361,17 +386,15 @@ export class ChosenValues {
   /** Checks that once a value is chosen, every higher ballot has the same value (invariant C2 above). */
   #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
     if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
-    const what = slotProposalText(
-      this.#words(history, other.digest),
-      history.slot,
-      this.violations.ballotText(other.ballot),
-    );
     const lowerBallot = this.violations.ballotText(chosen.ballot);
     const lower = `${this.#words(history, chosen.digest)} was chosen in the lower ballot ${lowerBallot}`;
-    const text = `a leader proposes ${what}, although ${lower}`;
-    const first = this.quorumEvidence(history, chosen);
     const second = this.#proposalEvidence(history, other);
-    this.violations.addViolation('safe-at', text, first, second);
+    this.violations.addViolation(
+      'safe-at',
+      `${second.text}, although ${lower}`,
+      this.quorumEvidence(history, chosen),
+      second,
+    );
   }
 
   #proposalEvidence(

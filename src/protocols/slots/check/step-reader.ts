@@ -18,11 +18,20 @@ import { nodeOfMemberId } from '../../../paxos/members.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
 import type { StepRecord, ProtocolEventsRecord, ProtocolEvent } from '../../../schema/trace.js';
 import { evidence, slotProposalText } from '../../../checker/verdict/violations.js';
+import { discountReasonText } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import type { Acceptor } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { updateDurableState, judgeBoot, judgeCheckpoint } from './recovery.js';
-import { type Candidate, candidateAt, recordValueText, type SlotHistory } from './slots.js';
+import {
+  type Candidate,
+  candidateAt,
+  discountedVoteOf,
+  recordValueText,
+  type SlotHistory,
+  valueTextOf,
+  voteEvidence,
+} from './slots.js';
 
 export function readStep(logProperties: LogProperties, record: StepRecord, senderLost: boolean): void {
   const { input, effects, cause } = record;
@@ -98,6 +107,12 @@ function readEffect(logProperties: LogProperties, record: StepRecord, effect: Ef
     case 'adopted':
       logProperties.phaseOne.recordLeadership(node, effect.ballot, effect.from, effect.promises, record);
       break;
+    case 'decide': {
+      const history = logProperties.slots.findHistory(effect.decree);
+      const candidate = history?.chosen === null ? candidateAt(history, effect.proposal.ballot) : null;
+      if (candidate !== null) candidate.isTakenAsChosen = true;
+      break;
+    }
     case 'applied': {
       const isCausal = effect.decree >= (logProperties.acceptors.currentAcceptor(node)?.unreportedDecidedBelow ?? 0);
       logProperties.recordAppliedSlot(node, effect.decree, effect.digest, effect.history, record, isCausal);
@@ -219,7 +234,7 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const flaw = uncountedVoteText(logProperties, acceptor, candidate);
+    const flaw = discountedVoteText(logProperties, history, acceptor, proposal.ballot);
     const text =
       flaw === null
         ? `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`
@@ -280,14 +295,14 @@ function judgeHiddenVotes(
       if (isOfPromisedBallot(logProperties, candidate, ballot)) continue;
       const acceptedBallot = logProperties.violations.ballotText(candidate.ballot);
       const what = slotProposalText(
-        logProperties.violations.batchOrDigestText(candidate.digest, history.valueText),
+        logProperties.violations.batchOrDigestText(candidate.digest, valueTextOf(history, candidate.digest)),
         slot,
         acceptedBallot,
       );
       const promisedBallot = logProperties.violations.ballotText(ballot);
       const promise = `its promise for ballot ${promisedBallot}`;
       const text = `${label} omits an earlier vote from ${promise}. It had accepted ${what}`;
-      const first = evidence(candidate.origin, `${label} had accepted ${what}`, { slot, nodes: [acceptor.node] });
+      const first = voteEvidence(history, candidate, acceptor, `${label} had accepted ${what}`);
       logProperties.violations.addViolation('safe-at', text, first, sent);
       return;
     }
@@ -308,15 +323,16 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
 const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
   isBroadcast && value !== null && chosen?.digest === digestOfText(value);
 
-/** The checker does not count every vote that an acceptor stores. Returns a reason to ignore this vote, or null. */
-function uncountedVoteText(
-  { violations, configurations }: LogProperties,
-  acceptor: Acceptor,
-  candidate: Candidate | null,
+/** Says why the vote that the acceptor stored in this ballot does not count. Returns null if there is no such vote. */
+function discountedVoteText(
+  { violations }: LogProperties,
+  history: SlotHistory,
+  { node }: Acceptor,
+  ballot: Ballot,
 ): string | null {
-  if (candidate?.hasSecondValue === true) return 'that ballot is used for two values in this slot';
-  if (configurations.latest === null || configurations.wasEverMember(acceptor)) return null;
-  return `${violations.label(acceptor.node)} is not a member, so this vote does not count`;
+  const vote = discountedVoteOf(history, node, ballot);
+  if (vote === undefined) return null;
+  return `this vote does not count, because ${discountReasonText(vote.reason, [violations.label(node)])}`;
 }
 
 /** Checks a sent vote. `digests` contains the digests of the values, if the vote includes them. */
@@ -341,7 +357,7 @@ function judgeVoteSent(
     const label = violations.label(record.node);
     const ballotText = violations.ballotText(ballot);
     const claim = `${label} announces that it accepted a value for slot ${slot} in ballot ${ballotText}`;
-    const flaw = uncountedVoteText(logProperties, acceptor, candidate);
+    const flaw = discountedVoteText(logProperties, history, acceptor, ballot);
     const text = `${claim}, but ${flaw ?? 'has not stored this vote on its disk'}`;
     const before = evidence(record, flaw ?? `the recording does not show that ${label} stored this vote`, { slot });
     const after = evidence(record, `${label} sent a vote for slot ${slot} in ballot ${violations.ballotText(ballot)}`);

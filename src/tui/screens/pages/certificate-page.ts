@@ -51,7 +51,10 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
   const isOfWholeRun = overlay?.type === 'certificate' && overlay.isOfWholeRun === true;
   const then = viewedEvent === null || isOfWholeRun ? '' : `, as of event ${viewedEvent.event}`;
   const blocks = certificates.map((certificate) =>
-    certificateLines(certificate, preset.configuration, (atMs) => clockText(facts, atMs)),
+    certificateLines(certificate, preset.configuration, {
+      time: (atMs) => clockText(facts, atMs),
+      isBugHidden: (facts.playState?.hiddenBug ?? '') !== '',
+    }),
   );
   const laggard = overlay?.type === 'certificate' ? overlay.laggard : undefined;
   const whose =
@@ -60,8 +63,11 @@ export function certificatePage(state: State, facts: RunFacts, offset: number): 
       : [`This is the newest slot of the selected node, ${nodeLabelIn(facts, laggard)}, which is behind.`, ''];
   const lines = [...whose, ...gap, ...sideBySide(blocks, columns - 2)].map(printable);
   const place = `${decisionUnitIn(facts)} ${decisionReasons.decree}`;
+  const isKnown = certificates.every(({ knowers }) => knowers.length > 0);
+  const topic =
+    isChosen || isKnown ? `Why ${values} ${verb} ${isChosen ? 'chosen' : 'decided'}` : `The votes for ${values}`;
   return {
-    title: `Why ${values} ${verb} ${isChosen ? 'chosen' : 'decided'} in ${place}${then}`,
+    title: `${topic} in ${place}${then}`,
     rows: [],
     lines,
     offset,

@@ -21,8 +21,8 @@ test('an applied slot is not retired until its votes are reported', () => {
     digest: 7,
     origin,
     voters: [],
-    lastVote: null,
-    votesAtLastVote: 0,
+    votes: [],
+    votesUntilChosen: 0,
     isProposalJudged: true,
   };
   ledger.retireSlots(60_000);

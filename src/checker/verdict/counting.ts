@@ -1,0 +1,70 @@
+/** Which votes and promises count, and the words for those that do not. Violations and certificates share both. */
+import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
+import { formatList } from '../../views/words/words.js';
+
+/** Why a vote or a promise that was sent does not count toward a quorum. */
+export type DiscountReason =
+  /** The acceptor stored no vote, and had promised a higher ballot. */
+  | 'refused'
+  /** The acceptor stored no vote, though its promise allowed one. */
+  | 'unstored'
+  | 'lost-disk'
+  | 'not-member'
+  | 'second-value'
+  /** A promise in several messages, of which some had not arrived. */
+  | 'incomplete';
+
+export type Discounted = { readonly acceptor: NodeId; readonly reason: DiscountReason };
+
+/** The reason for a vote in `ballot` that an acceptor sent without storing it. */
+export const unstoredVoteReason = (ballot: Ballot, promised: Ballot | null): DiscountReason =>
+  promised !== null && compareBallots(ballot, promised) < 0 ? 'refused' : 'unstored';
+
+/** Returns a clause that can follow "because". `who` is a list of labels. */
+export function discountReasonText(reason: DiscountReason, who: readonly string[]): string {
+  const names = formatList(who);
+  const isOne = who.length === 1;
+  switch (reason) {
+    case 'refused':
+      return `${names} had promised a higher ballot, and did not accept the value`;
+    case 'unstored':
+      return `${isOne ? 'it was' : 'they were'} not stored on disk`;
+    case 'lost-disk':
+      return `${names} had lost ${isOne ? 'its disk' : 'their disks'}`;
+    case 'not-member':
+      return `${names} ${isOne ? 'is not a member' : 'are not members'} for this slot`;
+    case 'second-value':
+      return 'that ballot already has another value, and the checker counts only the first';
+    case 'incomplete':
+      return `only a part of ${isOne ? 'it' : 'each'} had arrived`;
+  }
+}
+
+/** Returns a sentence for each reason, such as "The vote from a3 does not count, because a3 had lost its disk". */
+export function discountSentences(
+  noun: 'vote' | 'promise',
+  discounted: readonly Discounted[],
+  label: (node: NodeId) => string,
+): readonly string[] {
+  return [...new Set(discounted.map(({ reason }) => reason))].map((reason) => {
+    const who = discounted.filter((each) => each.reason === reason).map(({ acceptor }) => label(acceptor));
+    const subject = who.length === 1 ? `${noun} from ${who[0]} does` : `${noun}s from ${formatList(who)} do`;
+    return `The ${subject} not count, because ${discountReasonText(reason, who)}`;
+  });
+}
+
+/**
+ * Whether promises with these `reports` allow the proposal of `value`. The proposer may pick any quorum of them. If
+ * those report votes, the one with the highest ballot must be for `value`.
+ */
+export function isProposalAllowed(reports: readonly (Proposal | null)[], value: string, quorum: number): boolean {
+  let cut: Ballot | null = null;
+  for (const report of reports) {
+    if (report?.value === value && (cut === null || compareBallots(report.ballot, cut) > 0)) cut = report.ballot;
+  }
+  let members = 0;
+  for (const report of reports) {
+    if (report === null || (cut !== null && compareBallots(report.ballot, cut) <= 0)) members++;
+  }
+  return members >= quorum;
+}

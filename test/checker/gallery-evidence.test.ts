@@ -1,0 +1,98 @@
+/** The evidence and the certificates of a broken version say what happened in its story, not what a node believed. */
+// @module-tag slow
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { DecisionCertifier } from '../../src/checker/certificate/certificate.js';
+import { certificateLines } from '../../src/checker/certificate/certificate-sentences.js';
+import { decreeNumber } from '../../src/paxos/ballot.js';
+import { labelOf } from '../../src/paxos/configuration.js';
+import { createMachine } from '../../src/protocols/machines.js';
+import { replayScenario } from '../../src/sim/scenario/replay.js';
+import { judgeEndedTrace } from '../../src/sim/scenario/verdict.js';
+
+function storyOf(name: string) {
+  const replay = replayScenario(
+    readFileSync(join(import.meta.dirname, '../../gallery', `${name}.txt`), 'utf8'),
+    createMachine,
+  );
+  if (!replay.ok) throw new Error(`${name}:${replay.line}: ${replay.reason}`);
+  const [run] = replay.trace;
+  if (run?.kind !== 'run') throw new Error(`${name} has no run record`);
+  return { trace: replay.trace, layout: run.preset.configuration };
+}
+
+/** Each piece of evidence is a line "TIME NODE: TEXT". */
+function evidenceOf(name: string): string {
+  const { trace, layout } = storyOf(name);
+  return judgeEndedTrace(trace)
+    .violations.flatMap(({ text, evidence }) => [
+      text,
+      ...evidence.map((each) => `${each.atMs} ${each.node === null ? '-' : labelOf(layout, each.node)}: ${each.text}`),
+    ])
+    .join('\n');
+}
+
+function certificatesOf(name: string, decree: number, isBugHidden = false): string {
+  const { trace, layout } = storyOf(name);
+  const certifier = new DecisionCertifier(null);
+  for (const record of trace) certifier.fold(record);
+  return certifier
+    .certificatesOf(decreeNumber(decree))
+    .flatMap((each) => certificateLines(each, layout, { isBugHidden }))
+    .join('\n');
+}
+
+test.for<readonly [story: string, present: string, absent: string]>([
+  ['forgets-accepted', 'Votes for x then came from a2 and a3', 'nobody'],
+  ['reports-promised-ballot', 'in decree 0, a3 reported a vote for x in ballot 1.p2', 'proposes'],
+  ['counts-votes-of-other-ballots', '55 r4: r0 and r4 had accepted "put a y" in ballot 3.r0', '2.r4'],
+  ['omits-slots-from-promise', '21 r1: r1 had accepted "put a 1" for slot 0', '17 r0'],
+  ['counts-old-members', '53 r1: r1 accepted "put a 1" for slot 2', 'r0: r1 accepted'],
+  ['fills-holes-early', "this slot's member list does not include r0", 'disk'],
+  ['wiped-member-votes', 'does not include r1 with its current disk', 'a value with checksum'],
+  ['changes-at-once', 'the commands in the log give the member list', 'lost'],
+])('the evidence of %s says: %s', ([story, present, absent]) => {
+  const evidence = evidenceOf(story);
+  expect(evidence).toContain(present);
+  expect(evidence).not.toContain(absent);
+});
+
+test.for<readonly [story: string, decree: number, present: string, absent: string]>([
+  ['adopts-lowest-report', 0, 'So p2 had to propose y. Instead, p2 proposed x', 'So p2 proposed'],
+  ['adopts-first-report', 0, 'a4 reported a vote for y in ballot 1.p1 and a3 reported a vote for x', 'So p2 proposed'],
+  ['adopts-lowest-pvalue', 0, 'So r1 had to propose "put a y". Instead, r1 proposed "put a x"', 'So r1 proposed'],
+  ['proposes-over-reports', 0, 'So r2 had to propose "put a 1"', 'fill a gap'],
+  ['forgets-accepted', 0, 'at 0.012 s. It does not count, because it was not stored on disk', 'without'],
+  ['wiped-disk-votes', 0, 'at 0.030 s. It does not count, because a3 had lost its disk', 'y was chosen'],
+  ['wiped-disk-votes', 0, 'The promise from a3 does not count, because a3 had lost its disk', 'p1 was free'],
+  ['votes-while-refusing', 0, 'because a3 had promised a higher ballot, and did not accept the value', 'disk'],
+  ['reuses-ballot', 0, 'p0 proposed y at 0.024 s, after receiving promises from a3 and a4', 'a2, a3 and a4'],
+  ['reuses-ballot', 0, 'p0 treated the value as chosen without having received a quorum', 'p0 learned'],
+  ['recomputes-value', 0, 'p1 proposed x at 0.035 s. This ballot had already been used for y', 'shows no proposal'],
+  ['decides-across-ballots', 0, 'r2 assumed that its own vote had won', 'took the value'],
+  ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
+  ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],
+  ['wiped-member-votes', 0, 'The promise from r1 does not count, because r1 had lost its disk', 'r2 was free'],
+  ['one-part-is-a-promise', 2, 'because only a part of it had arrived', 'r2 was free'],
+  [
+    'reuses-round-of-unseated',
+    0,
+    'p1 proposed "y" at 0.099 s, after receiving promises from a2 and a3',
+    'a1, a2 and a3',
+  ],
+])('the certificates of %s in decree %i say: %s', ([story, decree, present, absent]) => {
+  const certificates = certificatesOf(story, decree);
+  expect(certificates).toContain(present);
+  expect(certificates).not.toContain(absent);
+});
+
+test.for(['forgets-promise', 'accepts-below-promise'])(
+  'while the bug %s is hidden, a certificate only lists the promise',
+  (story) => {
+    expect(certificatesOf(story, 0)).toMatch(/FORGOT|BROKE/);
+    const hidden = certificatesOf(story, 0, true);
+    expect(hidden).toContain('a3 had promised ballot 1.p1.');
+    expect(hidden).not.toMatch(/FORGOT|BROKE/);
+  },
+);
