@@ -39,7 +39,7 @@ test('--shrink prints the size before and after, then a scenario with its verdic
       headline,
     );
   expect(blank).toBe('');
-  expect(scenario[0]).toBe('# agreement is violated: two different values, y and x, are decided in decree 0.');
+  expect(scenario[0]).toBe('# agreement is violated: two different values, y and x, are chosen in decree 0.');
   const [about = ''] = scenario.join('\n').split('\ncluster ');
   expect(about.replaceAll('\n# ', ' ')).toContain(
     ' This is a shortened run of the preset "duel" under random faults (seed 1). ' +

@@ -315,14 +315,15 @@ function promiseReportsText(promises: readonly ReceivedPromise[], certificateNam
 }
 
 /** Says how a node came to take the value as chosen. */
-function learningText(knower: Knower, { votes, quorum, proposal }: Certificate, names: CertificateNames): string {
+function learningText(knower: Knower, certificate: Certificate, names: CertificateNames): string {
+  const { votes, quorum, proposal, knowers } = certificate;
   const { how, isFromOwnVote, lacksQuorum, votesFrom = [] } = knower;
   if (how === 'recovered') return 'found the decision on disk after a restart';
   if (how === 'told') {
     if (votes.length >= quorum.phase2) return 'learned the value from another node';
-    return isFromOwnVote === true
-      ? 'assumed that its own vote had won when it heard of a decision in this slot'
-      : 'took the value from another node';
+    if (isFromOwnVote !== true) return 'took the value from another node';
+    const each = knowers.some((other) => other !== knower && other.isFromOwnVote === true) ? 'each ' : '';
+    return `${each}assumed that its own vote had won when it heard of a decision in this slot`;
   }
   const { ballot } = knower.proposal;
   const where = compareBallots(ballot, proposal.ballot) === 0 ? '' : ` in ballot ${names.ballotText(ballot)}`;

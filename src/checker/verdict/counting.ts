@@ -47,7 +47,8 @@ export function discountSentences(
   label: (node: NodeId) => string,
 ): readonly string[] {
   return [...new Set(discounted.map(({ reason }) => reason))].map((reason) => {
-    const who = discounted.filter((each) => each.reason === reason).map(({ acceptor }) => label(acceptor));
+    const senders = discounted.filter((each) => each.reason === reason).map(({ acceptor }) => acceptor);
+    const who = senders.sort((a, b) => a - b).map(label);
     const subject = who.length === 1 ? `${noun} from ${who[0]} does` : `${noun}s from ${formatList(who)} do`;
     return `The ${subject} not count, because ${discountReasonText(reason, who)}`;
   });

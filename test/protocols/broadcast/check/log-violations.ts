@@ -300,7 +300,7 @@ export const logViolations: readonly Case[] = [
     property: 'learned-means-chosen',
     rule: 'a learner learns a value that only one acceptor accepted',
     levels: both,
-    text: ' in slot 2, but only 1 member accepted that value, and a quorum needs 2',
+    text: ' in slot 2, but only 1 member accepted that value in ballot 1.p1, and a quorum needs 2',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       const vote = script.votes(a1, script.proposesIn('1.21', 2, x));
