@@ -128,7 +128,8 @@ function unchosenSentence(certificate: Certificate, names: CertificateNames): st
   const needed = `${claim}. A quorum needs ${formatQuantity(quorum.phase2, 'vote')} in that ballot`;
   if (discountedVotes !== undefined) {
     const senders = [...votes, ...discountedVotes].map(({ acceptor }) => acceptor).sort((a, b) => a - b);
-    return `${needed}. ${formatList(senders.map(names.nodeLabel))} sent ${senders.length === 1 ? 'one' : 'votes'}, but ${countingVotesText(votes.length)}.`;
+    const sent = `${formatList(senders.map(names.nodeLabel))} sent ${senders.length === 1 ? 'one' : 'votes'}`;
+    return `${needed}. ${sent}, but ${countingVotesText(votes.length)}.`;
   }
   if (votes.length === 0) return `${needed}, but the recording shows no vote for this value.`;
   return `${needed}, but only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value.`;
@@ -269,7 +270,8 @@ function proposalText(
   const discounts = discountSentences('promise', discounted, names.nodeLabel);
   const counted = promises.filter(({ discountReason }) => discountReason === undefined).map(({ report }) => report);
   const isShort = counted.length < quorum.phase1;
-  const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
+  const needed = `a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
+  const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: ${needed}`;
   if (reports.length === 0) {
     const place = commands === undefined ? '' : ' for this slot';
     const free = `No promise reported a vote${place}, so ${proposer} was free to propose any value`;

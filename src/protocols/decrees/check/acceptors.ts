@@ -212,7 +212,8 @@ export function judgePromiseSent(
     const flaw =
       promised === null
         ? 'has not stored this promise on its disk'
-        : `does not record this promise. Its last recorded promise is for ballot ${violations.ballotText(promised.value)}`;
+        : 'does not record this promise. ' +
+          `Its last recorded promise is for ballot ${violations.ballotText(promised.value)}`;
     const text = `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, but ${flaw}`;
     violations.addMissingEvent('promise-monotone', text, before, sent);
   }
@@ -289,7 +290,7 @@ export function judgeVoteFromOtherDisk(
   origin: EvidenceRecord,
   boot: EvidenceRecord,
 ): void {
-  const text = `${violations.label(node)} sends ${what}, although it has lost its disk, and with it its promises and votes`;
+  const text = `${violations.label(node)} sends ${what}, although it has lost its disk with its promises and votes`;
   const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
   violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
 }

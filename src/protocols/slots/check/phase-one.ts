@@ -160,7 +160,8 @@ export class PhaseOne {
       const promise = `The promise from ${from === node ? `${who} itself` : this.violations.label(from)}`;
       if (isMemberOf(configuration, each.acceptor)) return `${promise} ${this.#reportText(each, slot)}`;
       const disk = configuration.members.some((member) => member.node === from) ? ' with its current disk' : '';
-      return `${promise} does not count, because this slot's member list does not include ${this.violations.label(from)}${disk}`;
+      const why = `this slot's member list does not include ${this.violations.label(from)}${disk}`;
+      return `${promise} does not count, because ${why}`;
     });
     const first =
       reports.length === 0
