@@ -33,7 +33,7 @@ export type Need = {
 export type Prospects = {
   /**
    * For `request`, or without one, for any that waits. In doubt it is true, since BLOCKED relies on a false. Of the
-   * messages that are already on their way, only votes and accepts count.
+   * messages that are already on their way, only votes, accepts and answers count.
    */
   mayAnswer(request: ClientRequest | null, run: DecidingRun, links: Links): boolean;
   /** The learners or replicas that lack a decision, and cannot fetch it. */

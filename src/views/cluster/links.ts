@@ -63,14 +63,18 @@ export type SentVote = {
 type Moment = { readonly cluster: ClusterView; readonly elapsedMs: number };
 
 /** The messages of these types that will arrive, whatever has become of their senders and links since they left. */
-export function onTheirWay(types: readonly Message['type'][], { cluster, elapsedMs }: Moment): readonly SentVote[] {
+export function arrivingFlights(types: readonly Message['type'][], { cluster, elapsedMs }: Moment): readonly Flight[] {
   const { activity } = cluster;
-  return [...(activity?.flights() ?? []), ...(activity?.outlastingFlights() ?? [])].flatMap((flight) => {
-    const { key, to, message } = flight;
-    const range = types.includes(message.type) ? decreeRangeOf(message) : null;
+  return [...(activity?.flights() ?? []), ...(activity?.outlastingFlights() ?? [])].filter(
+    (flight) => types.includes(flight.message.type) && willArrive(flight, cluster, elapsedMs),
+  );
+}
+
+export function onTheirWay(types: readonly Message['type'][], run: Moment): readonly SentVote[] {
+  return arrivingFlights(types, run).flatMap(({ key, to, message }) => {
+    const range = decreeRangeOf(message);
     const ballot = 'proposal' in message ? message.proposal.ballot : ballotOf(message);
-    if (range === null || ballot === null || !willArrive(flight, cluster, elapsedMs)) return [];
-    return { ...range, ballot, from: key.from, to };
+    return range === null || ballot === null ? [] : { ...range, ballot, from: key.from, to };
   });
 }
 

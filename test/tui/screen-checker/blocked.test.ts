@@ -236,3 +236,21 @@ describe('the oracle', () => {
     ]);
   });
 });
+
+test.each([
+  [['kill r0 r1'], false],
+  [['kill r0 r1', 'hold client-reply'], true],
+])('with the answer on its way, after %j, BLOCKED is %s', async (faults, isBlocked) => {
+  const user = await open('replicas', 3);
+  await user.wait(5_000);
+  await user.type('Z', 'p', ...'put D 4', 'enter');
+  const isAnswering = () =>
+    [...(user.store.facts.cluster.activity?.flights() ?? [])].some(({ message }) => message.type === 'client-reply');
+  for (let steps = 0; steps < 12 && !isAnswering(); steps++) await user.type('right');
+  expect(isAnswering()).toBe(true);
+  for (const fault of faults) await command(user, fault);
+  expect(user.frame().badge.text.startsWith('BLOCKED')).toBe(isBlocked);
+  await user.type('Z');
+  await user.wait(1_000);
+  expect(user.store.facts.cluster.requests.waiting > 0).toBe(isBlocked);
+});

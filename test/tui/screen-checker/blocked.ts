@@ -37,9 +37,9 @@ export async function answeredThoughBlocked({ frame, wait }: Watch): Promise<rea
   );
 }
 
-const countedTypes = ['accept', 'slot-accept', 'accepted', 'slot-accepted', 'broadcast-accepted'];
+const countedTypes = ['accept', 'slot-accept', 'accepted', 'slot-accepted', 'broadcast-accepted', 'client-reply'];
 
-/** Whether a message other than an accept or a vote left before the newest fault of `first`, and arrived after that frame. */
+/** Whether a message other than those left before the newest fault of `first`, and arrived after that frame. */
 function hasOutrunFault(first: Frame, later: Frame): boolean {
   const faultAt = first.sorted.findLastIndex(({ kind }) => kind === 'faults' || kind === 'process');
   const earlySteps = new Set(

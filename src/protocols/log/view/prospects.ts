@@ -1,9 +1,9 @@
 /** What a log can still answer under the faults in force, and which replicas cannot catch up. */
 import type { NodeId } from '../../../paxos/ballot.js';
-import { commandsOf } from '../../../paxos/encoding/command.js';
+import { answersOf, commandsOf } from '../../../paxos/encoding/command.js';
 import { nodesAs, type Prospects, typedCommandOf, waitingClients } from '../../../views/cluster/awaited.js';
 import { diskLossOf } from '../../../views/cluster/disk-loss.js';
-import { type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
+import { arrivingFlights, type Links, type SentVote, votesOnTheirWay } from '../../../views/cluster/links.js';
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import type { DecidingRun } from '../../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../../views/requests/request.js';
@@ -18,6 +18,7 @@ const searchedSlotsMax = 64;
 
 export const logProspects: Prospects = {
   mayAnswer(request, run, links) {
+    if (isAnswerOnItsWay(request, run, links)) return true;
     if (!mayBootstrap(run, links)) return false;
     const voters = ableVoters(run);
     const leaders = voters.filter((node) => mayLead(node, run, links) || mayResume(node, run));
@@ -38,6 +39,15 @@ export const logProspects: Prospects = {
     });
   },
 };
+
+/** To `request`, or without one, to any that waits. */
+function isAnswerOnItsWay(request: ClientRequest | null, run: DecidingRun, links: Links): boolean {
+  return arrivingFlights(['client-reply'], run).some(({ to, message }) => {
+    const answers = message.type === 'client-reply' && links.runs(to) ? answersOf(message.answers) : null;
+    const answered = answers?.flatMap(({ sequence }) => run.cluster.requests.waitingAs(to, sequence) ?? []) ?? [];
+    return answered.some(({ id }) => request === null || id === request.id);
+  });
+}
 
 /** The first member creates the cluster, once all others have answered it. */
 function mayBootstrap(run: DecidingRun, links: Links): boolean {
