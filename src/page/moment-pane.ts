@@ -202,8 +202,7 @@ export function showChecks(): void {
 export function showCertificate(story: RunStory, facts: RunFacts, row: number | null): void {
   const { preset } = facts.cluster;
   if (preset === null) return;
-  const isExplained = protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null;
-  const reasons = isExplained ? reasonsAt(story, row) : null;
+  const reasons = isExplained(facts) ? reasonsAt(story, row) : null;
   const { certificates = [] } = reasons ?? {};
   const parts = certificates.flatMap((certificate) => certificateParts(certificate, preset.configuration));
   fill(
@@ -216,11 +215,14 @@ export function showCertificate(story: RunStory, facts: RunFacts, row: number | 
   );
 }
 
+const isExplained = (facts: RunFacts): boolean => protocolScreenOf(facts).unavailableReasons.whyNoCertificate === null;
+
 function noCertificateText(facts: RunFacts, reasons: DecisionReasons | null): string {
-  if (reasons === null)
+  if (!isExplained(facts))
     return 'This page cannot tell which promises and votes are behind the decisions of this protocol.';
   if ((facts.cluster.preset?.trace ?? 'steps') !== 'steps')
     return 'Decisions cannot be explained, because this run did not record each step of the nodes.';
+  if (reasons === null) return 'This row is not about a single slot. Select one that is.';
   if (reasons.missingRecordsReason !== null)
     return 'This run is too long to search here. Select a row that says CHOSEN.';
   return `Up to this event, no value has a quorum of votes in ${decisionUnitIn(facts)} ${reasons.decree}.`;

@@ -22,24 +22,34 @@ describe.each(['replicas', 'multicast'])('%s', (name) => {
     let chosenBelow = 0;
     for (const [row, { turningPoint: turn }] of story.rows.entries()) {
       if (turn?.type === 'chosen') chosenBelow = Math.max(chosenBelow, turn.decree + turn.count);
-      const { decree, certificates } = reasonsAt(story, row);
-      if (certificates.length === 0) expect(decree).toBeGreaterThanOrEqual(chosenBelow);
+      const reasons = reasonsAt(story, row);
+      if (reasons?.certificates.length === 0) expect(reasons.decree).toBeGreaterThanOrEqual(chosenBelow);
     }
   });
+});
+
+test('a row that is about several slots, or none, has no explanation', async () => {
+  const story = runStoryOf(await simulatedRecords('multicast', 11));
+  const several = story.rows.findIndex(({ messages }) =>
+    messages.some(({ message }) => message.type === 'broadcast-accepted' && message.digests.length > 1),
+  );
+  expect(several).toBeGreaterThan(0);
+  expect([reasonsAt(story, several), reasonsAt(story, 0)]).toEqual([null, null]);
 });
 
 test('without a row, it is the newest chosen slot, though nobody knows', async () => {
   const records = await simulatedRecords('multicast', 4);
   const row = runStoryOf(records).rows.findLast(({ turningPoint }) => turningPoint?.type === 'chosen');
   const turn = row?.turningPoint?.type === 'chosen' ? row.turningPoint : expect.fail('nothing is chosen');
-  const { decree, certificates } = reasonsAt(runStoryOf(records.slice(0, row?.event)), null);
+  const { decree, certificates } =
+    reasonsAt(runStoryOf(records.slice(0, row?.event)), null) ?? expect.fail('no reasons');
   expect([decree, certificates[0]?.knowers]).toEqual([turn.decree + turn.count - 1, []]);
 });
 
 test('a vote that may still come is "not yet" cast', async () => {
   const story = runStoryOf(await simulatedRecords('multicast', 4));
   const row = story.rows.findIndex(({ turningPoint }) => turningPoint?.type === 'chosen');
-  const [certificate = expect.fail('no certificate')] = reasonsAt(story, row).certificates;
+  const [certificate = expect.fail('no certificate')] = reasonsAt(story, row)?.certificates ?? [];
   const { configuration } = story.feed.cluster.preset ?? expect.fail('no preset');
   const text = certificateLines(certificate, configuration).join('\n');
   expect(text).toMatch(/a\d has not yet accepted the value/);

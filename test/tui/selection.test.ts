@@ -29,14 +29,26 @@ describe('under a filter', () => {
   });
 
   test.each([
-    ['4', 'y', /^No slot passes the filter/],
-    ['4', 'enter', /^No slot passes the filter/],
+    ['4', 'y', /^Nothing passes the filter/],
+    ['4', 'enter', /^Nothing passes the filter/],
+    ['2', 'y', /^Nothing passes the filter/],
+    ['3', 'y', /^Nothing passes the filter/],
+    ['5', 'y', /^Nothing passes the filter/],
     ['2', 'enter', /^The list is empty/],
     ['3', 'enter', /^The list is empty/],
   ])('that leaves nothing in the list %s, %s is refused', async (list, key, reason) => {
     const { store } = await open();
     store.handleKeyPresses(keysOf(list, 'f', ...'zzz', 'enter', key));
     expect([store.state.overlay, store.state.notice?.text]).toEqual([null, expect.stringMatching(reason)]);
+  });
+
+  test.each(['2', '3', '4', '5'])('"slot 1" in the list %s does not find slot 19', { tags: 'slow' }, async (list) => {
+    const user = await open('multicast');
+    expect(user.store.facts.slots.lastSlot).toBeGreaterThan(9);
+    await user.press(list);
+    await user.type('f', 'slot 1');
+    await user.press('y');
+    expect(user.store.state.overlay).toMatchObject({ type: 'certificate', decree: 1 });
   });
 
   test('Enter goes to the row of the diagram to which the filter has moved the cursor', async () => {

@@ -136,6 +136,7 @@ const mayExplainDecision: Permission = (state, facts) => {
       : null;
   }
   const line = lineToExplain(state, facts);
+  if (line?.isFilteredOut === true) return 'Nothing passes the filter. Esc clears it.';
   if (isOfSlots && line?.decree === null) return 'This line is not about a single slot.';
   if (isOfSlots) return slotExplanationRefusal(line?.decree ?? slotToExplain(state, facts).slot, state, facts);
   if (line?.decree != null) return null;

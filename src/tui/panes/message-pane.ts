@@ -4,7 +4,7 @@ import { wordingIn } from '../../views/cluster/node-cells.js';
 import type { Message } from '../../paxos/message.js';
 import { isRoutineMessage, messageCellsOf } from '../../views/words/message-words.js';
 import { carriesWords } from '../../views/sentences/contents.js';
-import { textMatcher } from '../../views/words/text-filter.js';
+import { containsWords, textMatcher } from '../../views/words/text-filter.js';
 import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
@@ -70,7 +70,7 @@ export function messageHasWords(message: MessageView, words: string, facts: RunF
       ? known.text
       : `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase();
   if (text !== known?.text) searchedTexts.set(message, { state: message.state, text });
-  return text.includes(words) || carriesWords(message.message, words, wordingIn(facts).textOf);
+  return containsWords(text, words) || carriesWords(message.message, words, wordingIn(facts).textOf);
 }
 
 /** Each key of a filter searches all messages again. Of a message's text, only its state can change. */

@@ -141,19 +141,19 @@ export class PastView {
   }
 
   #selectedLine(state: State): NonNullable<RunFacts['selectedLine']> | null {
-    const lines = this.#highlightedLines(state);
-    return lines.length === 0 ? null : { decree: firstDecreeOf(lines) };
+    if (shownPane(state.view) === 'charts') return null;
+    const hasFilter = filterOf(state, focusedList(state)) !== '';
+    const lines = this.#highlightedLines(state, hasFilter);
+    if (lines.length > 0) return { decree: firstDecreeOf(lines) };
+    return hasFilter ? { decree: null, isFilteredOut: true } : null;
   }
 
-  #highlightedLines(state: State): readonly Pick<EventLogLine, 'decree'>[] {
+  #highlightedLines(state: State, hasFilter: boolean): readonly Pick<EventLogLine, 'decree'>[] {
     const { eventLog, eventLogFold, messages, slots, diagram } = this.panes;
-    const hasFilter = filterOf(state, focusedList(state)) !== '';
     // The picture has its second row to say what the viewed event is about.
     const viewed = topPane(state.view) === null ? null : this.panes.highlightedEvent;
     const record = viewed?.record ?? null;
     switch (shownPane(state.view)) {
-      case 'charts':
-        return [];
       case 'slots':
         return slots.highlighted(hasFilter, null).map(({ id }) => ({ decree: decreeNumber(id) }));
       case 'messages':

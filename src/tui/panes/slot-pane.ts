@@ -1,6 +1,6 @@
 /** The slot view: the slots of a replicated log, one in each row. This view replaces the event log. */
 import { formatBallotIn, wordingIn } from '../../views/cluster/node-cells.js';
-import { decreePattern, textMatcher } from '../../views/words/text-filter.js';
+import { containsWords, decreePattern, textMatcher } from '../../views/words/text-filter.js';
 import { currentProposal, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../state/facts.js';
@@ -214,12 +214,12 @@ export function slotHasWords(slot: number, words: string, facts: RunFacts): bool
   const view = facts.slots.slotAt(slot);
   const text = (view && searchedTexts.get(view)) ?? `${slot} ${slotText(view, facts)}`.toLowerCase();
   if (view !== null) searchedTexts.set(view, text);
-  return text.includes(words) || Number(decreePattern.exec(words)?.[1]) === slot;
+  return containsWords(text, words) || Number(decreePattern.exec(words)?.[1]) === slot;
 }
 
 /** Why the list of slots has no selected one. */
 export const noSlotText = ({ slots }: RunFacts): string =>
-  slots.lastSlot === null ? 'No proposal was reported yet.' : 'No slot passes the filter. Esc clears it.';
+  slots.lastSlot === null ? 'No proposal was reported yet.' : 'Nothing passes the filter. Esc clears it.';
 
 /** `laggard` is set if the slot is the last that this node has applied, and a later one is decided. */
 type SlotToExplain = { readonly slot: number | null; readonly laggard?: NodeId };

@@ -3,7 +3,7 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import { carriesWords, contentsHaveWords } from '../sentences/contents.js';
-import { decreePattern, textMatcher } from '../words/text-filter.js';
+import { containsWords, decreePattern, textMatcher } from '../words/text-filter.js';
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { labelOf, wordingOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
@@ -257,10 +257,8 @@ export const isRowAboutNode = ({ nodes, messages, turningPoint }: DiagramRow, no
 
 function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate {
   const [, number] = decreePattern.exec(term) ?? [];
-  if (number !== undefined) {
-    const word = new RegExp(`\\b${term}\\b`);
-    return (row) => isRowAboutDecree(row, Number(number)) || word.test(searchableRowText(row, diagramNames));
-  }
+  if (number !== undefined)
+    return (row) => isRowAboutDecree(row, Number(number)) || containsWords(searchableRowText(row, diagramNames), term);
   if (ballotPattern.test(term)) {
     const word = new RegExp(`(?<![\\w.])${term.replace('.', '\\.')}(?![\\w.]\\w)`);
     const isIt = (ballot: Ballot): boolean => diagramNames.ballotText(ballot).toLowerCase() === term;
@@ -277,7 +275,7 @@ function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate 
 
 /** Also looks at the values that the row's sentence only counts, or cuts short. */
 export const rowHasWords = (row: DiagramRow, words: string, diagramNames: DiagramNames): boolean =>
-  searchableRowText(row, diagramNames).includes(words) ||
+  containsWords(searchableRowText(row, diagramNames), words) ||
   row.lines.some(({ contents }) => contents !== undefined && contentsHaveWords(contents, words)) ||
   row.messages.some(({ message }) => carriesWords(message, words, diagramNames.textOf));
 

@@ -1,6 +1,6 @@
 /** Which lines of the event log are shown. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { textMatcher } from '../words/text-filter.js';
+import { containsWords, textMatcher } from '../words/text-filter.js';
 import { contentsHaveWords } from './contents.js';
 import { type EventLogLine, type SentenceLevel, sentenceLevels } from './sentence.js';
 
@@ -29,5 +29,5 @@ function shownLevelOf({ level, isOwnWork, isLoss, isResend, isFault }: EventLogL
 
 /** The node's label is searched too, so "a4 promise" finds a promise made by a4. */
 export const lineHasWords = (line: EventLogLine, lowerCaseWords: string): boolean =>
-  `${line.label} ${line.text}`.toLowerCase().includes(lowerCaseWords) ||
+  containsWords(`${line.label} ${line.text}`.toLowerCase(), lowerCaseWords) ||
   (line.contents !== undefined && contentsHaveWords(line.contents, lowerCaseWords));

@@ -32,3 +32,10 @@ export function textMatcher<Item>(text: string, has: (item: Item, words: string)
   return (item) =>
     (wanted.length === 0 || wanted.some((phrase) => has(item, phrase))) && !excluded.some((word) => has(item, word));
 }
+
+/** Whether the words occur in the text. Both are in lower case. Words that end in "slot 1" do not find "slot 19". */
+export function containsWords(text: string, words: string): boolean {
+  if (!text.includes(words)) return false;
+  const [, ...rests] = text.split(words);
+  return !/\b(?:slots?|decree) \d+$/.test(words) || rests.some((rest) => !/^\d/.test(rest));
+}
