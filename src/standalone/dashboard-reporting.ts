@@ -217,19 +217,19 @@ export class DashboardLink {
    */
   readonly #rejectedFiles = new Map<string, string>();
   #timer: NodeJS.Timeout | null = null;
-  #resolveFirstSearch: () => void = () => {};
+  readonly #resolveFirstSearch: () => void;
   #onClosed: () => void = () => {};
   #isClosing = false;
   #hasComplained = false;
 
   constructor(private readonly options: DashboardLinkOptions) {
-    this.initialDashboardSearch = new Promise((resolve) => {
-      const limit = setTimeout(resolve, initialSearchTimeoutMs);
-      this.#resolveFirstSearch = () => {
-        clearTimeout(limit);
-        resolve();
-      };
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const limit = setTimeout(resolve, initialSearchTimeoutMs);
+    this.initialDashboardSearch = promise;
+    this.#resolveFirstSearch = () => {
+      clearTimeout(limit);
+      resolve();
+    };
     this.#search();
   }
 

@@ -31,14 +31,12 @@ export function startSeedPool<Failure extends Seeded = SeedFailure>(
     () => new Worker(options.workerScriptUrl, { resourceLimits: { maxYoungGenerationSizeMb } }),
   );
   let isStopped = false;
-  let stop = (): void => {};
-  const settled = new Promise<SeedsReport<Failure>>((resolve, reject) => {
-    stop = () => {
-      isStopped = true;
-      resolve(search.report);
-    };
-    for (const thread of threads) thread.on('error', reject);
-  });
+  const { promise: settled, resolve, reject } = Promise.withResolvers<SeedsReport<Failure>>();
+  const stop = (): void => {
+    isStopped = true;
+    resolve(search.report);
+  };
+  for (const thread of threads) thread.on('error', reject);
   const runNextSeed = (thread: Worker): void => {
     const seed = search.takeSeed();
     if (seed === null) return;

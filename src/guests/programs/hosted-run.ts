@@ -76,11 +76,12 @@ export class HostedRun {
   readonly runId = randomBytes(8).toString('hex');
   readonly traceReporter: TraceReporter;
   readonly journalBuffer: JournalBuffer;
+  readonly #finished = Promise.withResolvers<number>();
   /**
    * Resolves with the time at which the test ended (see `finish`). The checker ignores later events. In a run without a
    * time limit, this promise never resolves.
    */
-  readonly finishedAtMs: Promise<number>;
+  readonly finishedAtMs = this.#finished.promise;
   /** The steps that end the programs. `stop` runs them before the rest of the clean-up. */
   readonly stopping = new Teardown();
   endReason = 'the run was ended';
@@ -88,7 +89,6 @@ export class HostedRun {
   readonly #run: RecordedRun;
   readonly #timers = new Set<NodeJS.Timeout>();
   readonly #load: MachineLoad;
-  #resolveFinished: (atMs: number) => void = () => {};
   #isShortageReported = false;
   #isSlowStartReported = false;
   #extensions = 0;
@@ -103,9 +103,6 @@ export class HostedRun {
       (record) => this.journalBuffer.add(record),
       () => this.nowMs(),
     );
-    this.finishedAtMs = new Promise((resolve) => {
-      this.#resolveFinished = resolve;
-    });
     // This process stamps all records itself.
     const program = options.programVersion;
     this.#run.recordRunStart({ program, cluster: this.runId, preset, url: null, isTimeOrdered: true });
@@ -226,7 +223,7 @@ export class HostedRun {
     const atMs = this.nowMs();
     this.endReason = how;
     this.note('info', `${how}. The test is over`);
-    this.#resolveFinished(atMs);
+    this.#finished.resolve(atMs);
   }
 
   /** Calls `act` after `ms`. The timer is cancelled when the run ends. */

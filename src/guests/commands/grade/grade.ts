@@ -120,10 +120,8 @@ async function gradeSubmission({
   }
   const sinceMs = performance.now();
   const limitMs = options.timeLimit * 1_000;
-  let limit: NodeJS.Timeout | undefined;
-  const isOver = new Promise<void>((resolve) => {
-    limit = setTimeout(resolve, limitMs);
-  });
+  const { promise: isOver, resolve: endTime } = Promise.withResolvers<void>();
+  const limit = setTimeout(endTime, limitMs);
   const whenInterrupted = Promise.race([interruption.firstSignal, isOver]);
   const limitsOf = (testName: string): TestLimits => ({
     recordingFolder: options.recordings ?? null,
