@@ -211,6 +211,8 @@ export class DecisionCertifier {
     const { votesFrom, proposal } = knower;
     if (votesFrom === undefined) return knower;
     const { votes, discounted } = this.#judged(events, events.proposal(proposal));
+    // A missing record may be the one in which the node received a vote.
+    if (this.#nodesWithGap.has(knower.node) && votes.length >= quorum) return knower;
     const received = (those: readonly Vote[]) =>
       votesFrom.filter((node) => those.some(({ acceptor }) => acceptor === node));
     return received(votes).length >= quorum

@@ -262,6 +262,18 @@ describe('certificates of broken or incomplete runs', () => {
     expect(sentences.at(-1)).toMatch(/^l5 treated the value as chosen without having received a quorum of votes/);
   });
 
+  test('a gap in the records of a learner is no reason to doubt its count', () => {
+    const { records } = TraceScript.decided();
+    const firstVote = records.find(
+      (record) => record.node === l5 && record.kind === 'step' && record.input.type === 'message',
+    );
+    const end = new TraceScript().supervisor({ kind: 'end', reason: 'over' }).records.slice(-1);
+    const [certificate] = certify([...records.filter((record) => record !== firstVote), ...end]).certificatesOf(decree);
+    const learner = certificate?.knowers.find(({ node }) => node === l5);
+    expect(learner).toMatchObject({ how: 'counted', votesFrom: [a3] });
+    expect(learner?.lacksQuorum).toBeUndefined();
+  });
+
   test('a proposer with more promises than a quorum may leave a reported vote aside', () => {
     const { script } = interrupted(a2);
     const prepared = script.prepares('2.1', 'y');
