@@ -99,6 +99,19 @@ describe('a worker', () => {
     expect(exit).toMatchObject({ code: 42, signal: null });
     expect(exit.lastWords).toBe(`planned crash: ${crash.point} of ${crash.on} ${crash.nth}\n`);
   });
+
+  test('reports the steps before a planned crash, but not the one that it cuts short', async () => {
+    const crash = { node: nodeId(1), point: 'before-send', on: 'promise', nth: 4 } as const;
+    const { worker, visit } = await stand.booted({ crashes: [crash] });
+    await stand.impostor.send(visit, prepare(4));
+    await stand.impostor.hears('promise');
+    // The repeats need no disk write, and arrive together, so their records wait in one batch.
+    worker.process.kill('SIGSTOP');
+    for (let repeat = 0; repeat < 3; repeat++) await stand.impostor.send(visit, prepare(4));
+    worker.process.kill('SIGCONT');
+    await visit.closed;
+    expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(3);
+  });
 });
 
 describe('a worker that cannot start', () => {
