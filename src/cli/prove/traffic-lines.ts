@@ -20,6 +20,7 @@ import type {
   SupervisorRecord,
   TraceRecord,
 } from '../../schema/trace.js';
+import { SlotSkips, skipText } from '../../views/plan/skipped-slot.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
 import { printable } from '../../views/words/printable.js';
 import {
@@ -58,6 +59,7 @@ class TextTrafficFormatter implements TrafficFormatter {
   #names: ClusterNotation = { notation: null, label: (node) => `n${node}`, ballotText: formatBallot };
   #textOf = storedAsText;
   #lab: Lab | null = null;
+  #skips: SlotSkips | null = null;
   readonly #sent = new SentMessages<SentCopy>();
   /** Suffixes such as ", late by 30 ms" for messages in flight. We print the suffix when the message arrives. */
   readonly #notes = new Map<string, string>();
@@ -70,6 +72,7 @@ class TextTrafficFormatter implements TrafficFormatter {
       this.#names = notationOf(configuration);
       this.#textOf = wordingOf(configuration).textOf;
       this.#lab = labOf(configuration);
+      this.#skips = SlotSkips.of(configuration);
     }
     const changes = this.#sent.fold(record);
     if (record.node === null) {
@@ -105,10 +108,13 @@ class TextTrafficFormatter implements TrafficFormatter {
   #stepLines(record: StepRecord): readonly string[] {
     const { node, input, cause, effects } = record;
     const own = this.ownWords?.ofStep(record);
+    const skipped = this.#skips?.fold(record) ? this.#skips.slot : null;
     const lines = effects.flatMap((effect, place) => {
       const isUnprinted = unprintedEffects.includes(effect.type);
       const text = own?.effects[place] ?? (isUnprinted ? null : this.#effectText(node, effect));
-      return text === null ? [] : this.#line(record, this.#names.label(node), text);
+      const followsSkip = skipped !== null && effect.type === 'propose' && effect.decree === skipped + 1;
+      const texts = followsSkip ? [skipText(skipped), text] : [text];
+      return texts.flatMap((each) => (each === null ? [] : this.#line(record, this.#names.label(node), each)));
     });
     if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
     for (const copy of sentCopiesOf(record))

@@ -210,12 +210,12 @@ describe('restarts and exits', () => {
     ],
     [
       'warning',
-      'crashed as planned, while handling the prepare message, before writing to disk',
+      'crashed as planned, while handling one of its prepare messages, before writing to disk',
       { crashPoint: 'before-persist of slot-prepare number 1' },
     ],
     [
       'warning',
-      'crashed as planned, just before sending the promise message',
+      'crashed as planned, just before sending one of its promise messages',
       { crashPoint: 'planned crash: before-send of promise 2' },
     ],
     ['warning', 'crashed as planned at one of its crash points', { crashPoint: 'one of its crash points' }],

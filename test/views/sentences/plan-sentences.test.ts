@@ -1,0 +1,119 @@
+/** The log of a preset shows what the preset has arranged. */
+import { describe, expect, test } from 'vitest';
+import { createTrafficFormatter } from '../../../src/cli/prove/traffic-lines.js';
+import { slotPlus } from '../../../src/paxos/ballot.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { createEventLog } from '../../../src/views/sentences/event-log.js';
+import { textWithSubject } from '../../../src/views/sentences/sentence.js';
+import { recordsOf } from '../../tui/picture/runs.js';
+
+/** The lines that both a printed log and the dashboard's summary show. */
+function newsOf(records: readonly TraceRecord[]): string[] {
+  let log = createEventLog(100_000);
+  for (const record of records) {
+    // The timeline goes on from forks.
+    if (record.kind === 'process' || record.atMs < 6_000) log = log.fork();
+    log.fold(record);
+  }
+  return log.lines.filter((line) => line.level !== 'debug' && !line.isOwnWork && !line.isStartup).map(textWithSubject);
+}
+
+async function linesOf(name: string, pattern: RegExp, overrides: readonly string[] = [], untilMs = 8_000) {
+  return newsOf(await recordsOf(name, { untilMs, overrides })).filter((line) => pattern.test(line));
+}
+
+const cutShort = ', so its last step was not fully sent';
+
+describe('the line of a planned crash', () => {
+  test.each([
+    ['proposer-0-fails-before', [], `r0 crashed as planned, just before sending its 1st accept message${cutShort}`],
+    ['crash-phase-1', [], `p1 crashed as planned, just before sending its 1st prepare message${cutShort}`],
+    ['skip-slot', [], `r0 crashed as planned, just before sending its 6th accept message${cutShort}`],
+    [
+      'skip-slot',
+      ['crashes=[r1 before-send accepted 9, r1 torn prepare]'],
+      'r1 crashed as planned, while handling its 1st prepare message, halfway through writing to disk',
+    ],
+    [
+      'skip-slot',
+      ['crashes=[r0 before-send accept, r0 before-send prepare]'],
+      `r0 crashed as planned, just before sending a message${cutShort}`,
+    ],
+    [
+      'skip-slot',
+      ['faults=[{at: 1ms, do: crash r0 before-send prepare}]'],
+      `r0 crashed as planned, just before sending its next prepare message${cutShort}`,
+    ],
+    [
+      'skip-slot',
+      ['faults=[{at: 1ms, do: crash r0 before-send prepare 2}]'],
+      `r0 crashed as planned, just before sending its 2nd prepare message since the crash was planned${cutShort}`,
+    ],
+  ])('of %s %j names the message if one entry fits', async (name, overrides, line) => {
+    expect(await linesOf(name, /crashed/, overrides)).toEqual([line]);
+  });
+
+  test('of a real process does not take back the last step in the log', async () => {
+    const records = (await recordsOf('skip-slot', { untilMs: 8_000 })).map((record): TraceRecord => {
+      if (record.kind === 'run') return { ...record, program: '3.0.0' };
+      if (record.kind !== 'process' || record.event.type !== 'exited') return record;
+      return { ...record, event: { ...record.event, crashPoint: 'before-send of slot-accept number 6' } };
+    });
+    expect(newsOf(records)).toContain('r0 crashed as planned, just before sending its 6th accept message');
+  });
+
+  test.each([
+    ['proposer-0-fails-after', [/^r0 proposes "message 1 of client \d" for slot 0 /, /^r0 crashed/]],
+    ['proposer-0-fails-before', [/^r0 crashed/]],
+    ['skip-slot', [/^r0 skips slot 0 /, /^r0 proposes "message 1 of client \d" for slot 1 /, /^r0 crashed/]],
+  ])('of %s follows the proposal that it has waited for, and no other', async (name, patterns) => {
+    expect(await linesOf(name, /^r0 (skips|proposes|crashed)/)).toEqual(
+      patterns.map((pattern) => expect.stringMatching(pattern)),
+    );
+  });
+});
+
+describe('a skipped slot', () => {
+  test.each([
+    [['skip-slot=0'], [0]],
+    [['skip-slot=3', 'crashes=[]'], [3]],
+    [['skip-slot=3', 'crashes=[]', 'trace=decisions'], [3]],
+    [['skip-slot=9000', 'crashes=[]'], []],
+    // The second leader has found a vote, so it proposes in every slot.
+    [['skip-slot=3'], []],
+  ])('with %j is told for the slots %j', { tags: 'slow' }, async (overrides, slots) => {
+    expect(await linesOf('skip-slot', /skips/, overrides, 40_000)).toEqual(
+      slots.map((slot) => `r0 skips slot ${slot} on purpose ("skip-slot"), which leaves a hole in the log`),
+    );
+  });
+
+  test('is not told of a leader that passes over a slot because it has executed it', async () => {
+    const records = (await recordsOf('skip-slot', { untilMs: 8_000 })).map((record): TraceRecord => {
+      const proposal = record.kind === 'step' && record.effects.find((effect) => effect.type === 'propose');
+      if (!proposal) return record;
+      const applied = { type: 'applied', decree: slotPlus(proposal.decree, -1), digest: 0, history: 0 } as const;
+      return { ...record, effects: [applied, ...record.effects] };
+    });
+    expect(newsOf(records).join('\n')).not.toContain('skips');
+  });
+
+  test("is told in a simulation's transcript, before the next proposal", async () => {
+    const traffic = createTrafficFormatter();
+    const lines = (await recordsOf('skip-slot', { untilMs: 8_000 })).flatMap((record) => traffic.formatRecord(record));
+    expect(lines.join('\n')).toMatch(/r0 {2}skips slot 0 .*\n.*r0 {2}proposes .* for slot 1 /);
+  });
+});
+
+test.each([
+  ['multicast-1-acceptor', ['the cluster has only 1 of 3 possible acceptors, but a quorum needs 2']],
+  ['multicast-2-acceptors', []],
+])('the log of %s says whether a quorum is impossible', async (name, lines) => {
+  expect(await linesOf(name, /has only/, [], 100)).toEqual(lines);
+});
+
+test('a simulation tells of a late start', async () => {
+  const overrides = ['faults=[{at: 10ms, start: l2}]'];
+  expect(await linesOf('multicast-catch-up', /starts late/, overrides, 1_000)).toEqual([
+    'l2 starts late, as planned in the preset',
+  ]);
+});
