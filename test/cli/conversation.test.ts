@@ -4,6 +4,7 @@ import { createClientRequestLog } from '../../src/standalone/commands/standalone
 import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
 import type { Effect, Input } from '../../src/paxos/effect.js';
 import type { NodeRecord } from '../../src/schema/trace.js';
+import { failoverText } from '../../src/standalone/commands/client-words.js';
 
 const from = nodeId(2);
 const envelope = { node: nodeId(9), incarnation: 1, sequence: 0, atMs: 0 };
@@ -29,7 +30,7 @@ function listen() {
   const conversation = createClientRequestLog(() => nowMs, kinds, {
     onAnswered: ({ operation, result, replica, latencyMs }) =>
       told.push(`${operation} = ${result} from ${replica} in ${latencyMs}`),
-    onFailover: (silent, to) => told.push(`from ${silent} to ${to}`),
+    onFailover: (...failover) => told.push(failoverText(...failover)),
     onRefused: (reason) => told.push(reason),
     onBackgroundAnswer: (operation, result) => told.push(`${operation} = ${result}`),
     onAppChanged: () => {},
@@ -86,7 +87,17 @@ test('a failover from a replica is reported only once until the next answer', ()
   step(silence, moveOn(0, 1));
   step(answer, respond(1, 'ok'));
   step(silence, moveOn(0, 1));
-  expect(told).toEqual(['from 0 to 1', 'from 1 to 0', 'put a 1 = ok from 2 in 0', 'from 0 to 1']);
+  const fromZero = 'replica 0 does not answer; trying replica 1 instead';
+  const fromOne = 'replica 1 does not answer; trying replica 0 instead';
+  expect(told).toEqual([fromZero, fromOne, 'put a 1 = ok from 2 in 0', fromZero]);
+});
+
+test('a replica that replies that it knows no leader is not called silent', () => {
+  const { told, step } = listen();
+  step(propose, invoke(1, 'put a 1'));
+  step({ type: 'message', from, message: { type: 'redirect', session: 1, leader: null } });
+  step({ type: 'timer', timer: { type: 'operation-retry', attempt: 1 } }, moveOn(2, 0));
+  expect(told).toEqual(['replica 2 knows no leader; trying replica 0 instead']);
 });
 
 test('refused requests are reported, ignored messages are not, and refused datagrams only once per reason', () => {

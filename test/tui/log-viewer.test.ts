@@ -95,7 +95,7 @@ describe('lost messages', () => {
     }
   });
 
-  test('the first refusal of a request is no resend, and a forwarded request is called so', async () => {
+  test('the first redirect of a request is no resend, and a forwarded request is called so', async () => {
     const log = readLog(
       await run(
         ...['put a 1', 'put b 2'].flatMap((value) => [
@@ -110,8 +110,8 @@ describe('lost messages', () => {
     await log.press('2', 'e');
     for (const value of ['"put a 1"', '"put b 2"']) {
       const eventOf = (start: string) => log.lines().find((line) => textWithSubject(line).startsWith(start))?.event;
-      expect(eventOf(`r2 resends its refusal (of ${value}) to c3`)).toBeGreaterThan(
-        eventOf(`r2 refuses ${value}`) ?? Number.NaN,
+      expect(eventOf(`r2 resends its redirect (for ${value}) to c3`)).toBeGreaterThan(
+        eventOf(`r2 sends c3 on to r0 with ${value}`) ?? Number.NaN,
       );
     }
     expect(textsOf(log, "r2's forwarded")[0]).toBe(`r2's forwarded request ("put a 1") to r0 is lost`);

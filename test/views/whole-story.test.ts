@@ -63,5 +63,5 @@ test('a leader without a quorum names who is silent, and then lets another campa
   const [line] = linesWith('steps down');
   expect(line?.text).toBe('steps down as leader: no answer from r1, r3 and r4, so no quorum');
   expect(eventOf('so no quorum')).toBe(line?.event);
-  expect(linesWith("says yes to r2's pre-vote: it hears no leader")).not.toEqual([]);
+  expect(linesWith('r2 prepares ballot')).not.toEqual([]);
 });

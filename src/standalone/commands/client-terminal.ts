@@ -19,6 +19,7 @@ import {
   commandProblem,
   adviceFor,
   isShutdownCommand,
+  failoverText,
   refusedDatagramText,
   replicaAddressesText,
 } from './client-words.js';
@@ -57,8 +58,7 @@ export async function runInteractiveClient(
     },
     onBackgroundAnswer: (operation, result) => followed?.handleAnswer(operation, result),
     onRefused: (reason) => promptOutput.print(reason),
-    onFailover: (from, to) =>
-      promptOutput.print(promptOutput.dim(`replica ${from} does not answer; trying replica ${to} instead`)),
+    onFailover: (from, to, isLeaderless) => promptOutput.print(promptOutput.dim(failoverText(from, to, isLeaderless))),
     onDatagramRefused: (record) => promptOutput.print(promptOutput.dim(refusedDatagramText(record))),
     onAppChanged() {
       followed?.stop();

@@ -56,3 +56,6 @@ export function refusedDatagramText(record: RefusedDatagramRecord): string {
         : '';
   return `ignored a message from ${address}: ${datagramRefusalWords(record)}${hint}`;
 }
+
+export const failoverText = (from: number, to: number, isLeaderless: boolean): string =>
+  `replica ${from} ${isLeaderless ? 'knows no leader' : 'does not answer'}; trying replica ${to} instead`;

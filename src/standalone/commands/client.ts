@@ -14,7 +14,13 @@ import { operationLengthMax } from '../../paxos/encoding/command.js';
 import { printable } from '../../views/words/printable.js';
 import { exceededLimitReason } from '../../views/words/recorded-words.js';
 import { shellQuoted } from '../../views/words/words.js';
-import { adviceFor, isShutdownCommand, refusedDatagramText, replicaAddressesText } from './client-words.js';
+import {
+  adviceFor,
+  failoverText,
+  isShutdownCommand,
+  refusedDatagramText,
+  replicaAddressesText,
+} from './client-words.js';
 import { clientExitCodes } from '../../cli/basics/exit-codes.js';
 import { reportInterruption, watchForInterruption } from '../../cli/basics/interruption.js';
 
@@ -54,7 +60,7 @@ async function runPipedClient(open: (listener: ClientListener) => Promise<Standa
       onOutcome({ type: 'answered', text: answer.result });
     },
     onRefused: (reason) => onOutcome({ type: 'refused', text: reason }),
-    onFailover: (from, to) => printNotice(`replica ${from} does not answer; trying replica ${to} instead`),
+    onFailover: (from, to, isLeaderless) => printNotice(failoverText(from, to, isLeaderless)),
     onBackgroundAnswer: () => {},
     onAppChanged: () => {},
     onDatagramRefused: (record) => printNotice(refusedDatagramText(record)),

@@ -207,7 +207,7 @@ export type ClientListener = {
    * Called when the client switches replicas after a timeout. Each silent replica is reported only once until the next
    * answer arrives.
    */
-  onFailover(from: NodeId, to: NodeId): void;
+  onFailover(from: NodeId, to: NodeId, isLeaderless: boolean): void;
   /** Called if the operation cannot be sent. */
   onRefused(reason: string): void;
   /** Called with the answer to a background request, which the client sent on its own. */
@@ -254,6 +254,8 @@ export function createClientRequestLog(
   const pendingRequests = new Map<number, PendingRequest>();
   const backgroundOperations = new Map<number, string>();
   const silent = new Set<NodeId>();
+  /** The replicas whose newest reply since the last result was that they know no leader. */
+  const leaderless = new Set<NodeId>();
   const strange = new Set<DatagramRefusalReason>();
   let hasSession = false;
   let quiet: (() => void)[] = [];
@@ -272,6 +274,7 @@ export function createClientRequestLog(
     } else if (effect.type === 'respond') {
       const { sequence, result } = effect;
       silent.clear();
+      leaderless.clear();
       const ownOperation = backgroundOperations.get(sequence);
       if (ownOperation !== undefined) {
         backgroundOperations.delete(sequence);
@@ -288,7 +291,7 @@ export function createClientRequestLog(
       listener.onAnswered({ operation, result, replica: from, latencyMs });
     } else if (effect.type === 'failover' && !silent.has(effect.from)) {
       silent.add(effect.from);
-      listener.onFailover(effect.from, effect.to);
+      listener.onFailover(effect.from, effect.to, leaderless.has(effect.from));
     } else if (effect.type === 'ignored' && from === null) listener.onRefused(plainIgnoredReason(effect.reason));
   };
 
@@ -300,6 +303,10 @@ export function createClientRequestLog(
       }
       if (record.kind !== 'step') return;
       const from = record.input.type === 'message' ? record.input.from : null;
+      if (record.input.type === 'message' && record.input.message.type === 'redirect') {
+        if (record.input.message.leader === null) leaderless.add(record.input.from);
+        else leaderless.delete(record.input.from);
+      }
       load.observe(record.input);
       if (record.input.type === 'load') hasSession ||= record.input.workload !== null;
       for (const effect of record.effects) handleEffect(effect, from);
@@ -320,7 +327,7 @@ export function createClientRequestLog(
       return backgroundOperations.size > 0;
     },
     forgetRequests() {
-      for (const each of [pendingRequests, backgroundOperations, silent]) each.clear();
+      for (const each of [pendingRequests, backgroundOperations, silent, leaderless]) each.clear();
     },
     whenIdle: () => (pendingRequests.size === 0 ? Promise.resolve() : new Promise((resolve) => quiet.push(resolve))),
   };

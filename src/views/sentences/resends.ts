@@ -84,7 +84,7 @@ function contentOf(message: Message): Span | string {
   return message.type === 'json' ? message.body : JSON.stringify(message);
 }
 
-/** A redirect does not say which request it refuses, so two that look the same need not be about the same one. */
+/** A redirect does not say which request it answers, so two that look the same need not be about the same one. */
 const contentOfSent = (message: Message, input: StepRecord['input']): Span | string =>
   contentOf(message.type === 'redirect' && input.type === 'message' ? input.message : message);
 

@@ -235,7 +235,7 @@ test("a proposer that relays a client's requests is described as forwarding, not
   const spoken = wordsOf(nodeInGroup('proposers', 2)).filter((words) =>
     /^(?:gets requests|forwards|submits)/.test(words),
   );
-  expect(spoken[0]).toBe("forwards c1's requests to the leader");
+  expect(spoken[0]).toBe("forwards c1's requests to the proposers");
   expect(spoken.slice(1).filter((words) => !/^forwards \d+, /.test(words))).toEqual([]);
   expect(wordsOf(nodeInGroup('clients', 1)).filter((words) => /^(?:gets requests|forwards)/.test(words))).toEqual([]);
 });

@@ -59,10 +59,9 @@ test.each(['kill', 'pause'] as const)(
       [20_001, { type: 'propose', value: 'put Z 1', proposer: null, client: null }],
     ] as const;
     const { lines } = feedOf(await recordsOf('replicas', { untilMs: 30_000, requests })).eventLog;
-    expect(shownTexts(lines, 'put z 1').slice(0, 3)).toEqual([
+    expect(shownTexts(lines, 'put z 1').slice(0, 2)).toEqual([
       'c3 submits "put Z 1" to r0',
       'c3 resends its request ("put Z 1") to r0, r1 and r2',
-      expect.stringMatching(/^r[12] refuses "put Z 1"/),
     ]);
   },
 );

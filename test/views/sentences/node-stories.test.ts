@@ -29,7 +29,7 @@ const verbs = {
   request: /^submits /,
   promise: /^promises (?:its own )?ballot ([^\s,]+)/,
   refusal: /^rejects .*?ballot (\S+):/,
-  redirect: /^refuses (?!a message|\d+ messages)/,
+  redirect: /^cannot take /,
   vote: /^accepts .* in (?:ballot )?(\S+)$/,
   decision: /^(?:decides |learns (?:and executes|the decision|.* for slot|that .* is decided.* in ballot))/,
   'answer sent': /^(?:answers|forwards the answer|acknowledges|tells .* is decided$)/,
@@ -92,7 +92,8 @@ function deedsInTrace(records: readonly TraceRecord[], layout: ClusterLayout): r
               : cause?.type === 'client-request'
                 ? (commandsOf(cause.commands) ?? [])
                 : [];
-          for (const { session, sequence, operation } of asked)
+          // A follower that names another replica has a line only at the level debug.
+          for (const { session, sequence, operation } of message.leader === null ? asked : [])
             if (isNew('redirect', incarnation, session, sequence, message.leader)) add('redirect', [operation]);
           break;
         }

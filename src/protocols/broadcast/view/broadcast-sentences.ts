@@ -102,7 +102,10 @@ function effectSentence(effect: Effect, logContext: LogSentenceContext): Sentenc
         members.map((member) => member.node),
         logContext.label,
       );
-      const who = `the acceptors are ${names} (a quorum needs ${quorums.phase2} of them)`;
+      // A quorum is a majority of all acceptors that the cluster may ever have.
+      const { acceptorsMax } = logContext.logTracker;
+      const whole = members.length === acceptorsMax ? 'them' : `${acceptorsMax} possible acceptors`;
+      const who = `the acceptors are ${names} (a quorum needs ${quorums.phase2} of ${whole})`;
       return knownMembersSentence(who, effect.configuration, logContext.logTracker);
     }
     default:

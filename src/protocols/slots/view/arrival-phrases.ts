@@ -41,7 +41,7 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
       return `${gets}, and ${form('has', 'have')} no answer yet`;
     }
     case 'redirect':
-      if (message.leader !== null && leader === null)
+      if (message.leader !== null && message.leader !== leader)
         return `${names} ${form('is', 'are')} referred to ${labelIn(run, message.leader)} by ${from}`;
       return message.leader === null
         ? `${names} must ask again: ${from} ${senderCount === 1 ? 'knows' : 'know'} no leader`

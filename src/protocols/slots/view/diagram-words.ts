@@ -21,7 +21,8 @@ export function slotMessageAction(message: Message, from: NodeId, names: Diagram
     case 'client-reply':
       return `answers "${slotMessageParts(message, names).value}"`;
     case 'redirect':
-      return message.leader === null ? 'knows no leader' : `says that ${label(message.leader)} is the leader`;
+      if (message.leader === null) return 'knows no leader';
+      return message.leader === from ? 'says that it leads' : `sends the client on to ${label(message.leader)}`;
     case 'slot-prepare':
       return `prepares ballot ${ballotText(message.ballot)} for all slots from ${message.from} on`;
     case 'slot-promise':

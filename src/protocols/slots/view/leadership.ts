@@ -44,9 +44,14 @@ export class Leadership {
     for (const effect of effects) this.#note(effect, sequence);
   }
 
+  /** The members that vote on the slot. By default, it is the first that the newest heartbeat left undecided. */
+  configurationAt(slot = this.decidedBelow): MemberConfiguration | undefined {
+    return this.configurations.findLast(({ from }) => from <= slot);
+  }
+
   /** Returns null if the steps so far show no lack. */
   lack(): Lack | null {
-    const configuration = this.configurations.findLast(({ from }) => from <= this.decidedBelow);
+    const configuration = this.configurationAt();
     if (configuration === undefined) return null;
     const { members, quorums } = configuration;
     const others = members.map(({ node }) => node).filter((node) => node !== this.leader);

@@ -11,6 +11,7 @@ import {
   type Slot,
   slotPlus,
 } from '../../../paxos/ballot.js';
+import { configurationKey, type MemberConfiguration } from '../../../paxos/members.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { ClientSessions } from '../../../views/trace/slots.js';
@@ -18,6 +19,7 @@ import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.
 import { type DiskEvent, readDisk } from '../../../views/trace/step-events.js';
 import { ClientRequests } from './client-requests.js';
 import { Leadership } from './leadership.js';
+import { RepeatedCommands } from './repeated-commands.js';
 import type { StepJudge } from './step-judge.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { forkInto } from '../../../views/trace/fork.js';
@@ -55,8 +57,11 @@ export class LogTracker {
   private readonly votedSlots = new Map<NodeId, Set<Slot>>();
   private readonly unexecutedSlots = new Map<NodeId, Map<Slot, Proposal>>();
   private readonly mentions = new Map<string, string>();
-  /** For each command, the first slot in which the event log reported it as decided. */
-  private readonly slotsOfCommands = new Map<string, number>();
+  repeatedCommands = new RepeatedCommands();
+  /** Names the first members of the cluster whose commands these are. */
+  private clusterKey = '';
+  /** The ballot that has most recently got a quorum of promises. */
+  wonBallot: Ballot | null = null;
   /** Each node's latest known membership change. The value is the slot at which the change takes effect. */
   private readonly changeSlots = new Map<NodeId, number>();
 
@@ -64,16 +69,21 @@ export class LogTracker {
     readonly settings: LogSettings,
     /** Null in a correct run. */
     readonly judge: StepJudge | null,
-    /** Whether values are bytes, as in a broadcast. */
-    readonly isBytes: boolean,
+    /** Null in a replicated log. */
+    readonly acceptorsMax: number | null,
   ) {}
+
+  /** Whether values are bytes, as in a broadcast. */
+  get isBytes(): boolean {
+    return this.acceptorsMax !== null;
+  }
 
   get lacksRule(): boolean {
     return this.judge !== null;
   }
 
   fork(): LogTracker {
-    const fork = forkInto(new LogTracker(this.settings, null, this.isBytes), this);
+    const fork = forkInto(new LogTracker(this.settings, null, this.acceptorsMax), this);
     for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
       fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
     return fork;
@@ -108,7 +118,9 @@ export class LogTracker {
       for (const index of digests.keys()) this.#vote(node, ballot, (first + index) as Slot, input.from);
     }
     for (const effect of effects) {
-      if (effect.type === 'configured') this.changeSlots.set(node, effect.configuration.from);
+      if (effect.type === 'configured') this.#configure(node, effect.configuration);
+      else if (effect.type === 'decide') this.repeatedCommands.add(effect.decree, effect.proposal.value);
+      else if (effect.type === 'adopted') this.wonBallot = effect.ballot;
     }
   }
 
@@ -119,6 +131,7 @@ export class LogTracker {
   forgetCompletedWork(record: StepRecord): void {
     const { node, effects } = record;
     this.leadershipOf(node).fold(record);
+    this.requests.foldRedirects(record);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
       if (effect.type !== 'snapshot') continue;
@@ -169,15 +182,6 @@ export class LogTracker {
     return true;
   }
 
-  /** Detects duplicate commands. Returns an earlier slot in which this command was already decided, or null. */
-  earlierSlotOf(session: number, sequence: number, slot: number): number | null {
-    const key = `${session} ${sequence}`;
-    const known = this.slotsOfCommands.get(key);
-    if (known === undefined) this.slotsOfCommands.set(key, slot);
-    keepNewest(this.slotsOfCommands, loggedSentencesMax);
-    return known !== undefined && known < slot ? known : null;
-  }
-
   /** Whether `node` knows a membership change that takes effect after `slot`. */
   isBeforeChange(node: NodeId, slot: Slot): boolean {
     return slot < (this.changeSlots.get(node) ?? 0);
@@ -195,6 +199,14 @@ export class LogTracker {
   /** Forgets `key`, so that `isFirstMention` returns true for it again. Returns whether `key` was known. */
   forgetMention(key: string): boolean {
     return this.mentions.delete(key);
+  }
+
+  #configure(node: NodeId, configuration: MemberConfiguration): void {
+    this.changeSlots.set(node, configuration.from);
+    if (configuration.number > 0 || this.clusterKey === configurationKey(configuration)) return;
+    // A second cluster has executed none of the commands of the first.
+    this.clusterKey = configurationKey(configuration);
+    this.repeatedCommands = new RepeatedCommands();
   }
 
   #restart(node: NodeId, recovered: readonly DiskEvent[]): void {

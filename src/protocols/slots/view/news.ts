@@ -93,6 +93,10 @@ const words: NewsWords = {
     };
     return [arrivalText(arrival, parties, run) ?? receivesText(arrival.message, telling)];
   },
+  // The replica may well have replied, if only that it knows no leader.
+  'gives-up': ({ peer, next }, { who, label }) => [
+    `${who('gives', 'give')} up on ${label(peer)}${next === null ? '' : `, to try ${label(next)}`}`,
+  ],
   'serves-read': (_, { node }) => [`${node} answers a read, which takes no slot`],
   'misses-leader': (_, { who }) => [`${who('hears no leader, and asks', 'hear no leader, and ask')} whether others do`],
   prepares: ({ ballot }, telling) =>

@@ -109,7 +109,7 @@ test('a redirected client is logged as asking the leader, not as forwarding', ()
     const told = script.hears(r1, asked, send([c4], { type: 'redirect', session: 77, leader: r0 }));
     script.hears(c4, told, send([r0], read));
   });
-  expect(lines).toEqual(['c4 sends "get x" to r0: r1 says that r0 leads']);
+  expect(lines).toEqual(['c4 sends "get x" to r0, as r1 advises']);
 });
 
 describe('a replica that restarts', () => {

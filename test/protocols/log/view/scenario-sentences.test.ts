@@ -30,11 +30,6 @@ const rows: readonly (readonly [string, string, string?])[] = [
     'has promises from r0, r1, r2, r3 and r4',
   ],
   ['a-joining-replica-executes-earlier-decisions', 'r1 tells r3 which replicas are members', 'r1 lets r3 copy'],
-  [
-    'a-joining-replica-executes-earlier-decisions',
-    'r3 cannot join the cluster until another',
-    'until it hears from r0',
-  ],
   ['a-new-leader-finishes-a-membership-change', 'If r3 is a member, remove it', 'To let it vote again'],
   [
     'no-new-log-while-a-member-remembers-the-old-one',
