@@ -3,7 +3,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import type { Workload } from '../../paxos/settings/workload.js';
 import { requestRejected } from '../../schema/session.js';
 import type { WorkRequest } from '../../schema/work-request.js';
-import { findNamedNode, type NamedNodes, parsedValue, type ParseResult, splitFaultWords } from './fault-grammar.js';
+import { findNamedNode, type NamedNodes, parsedValue, type ParseResult, splitNames } from './fault-grammar.js';
 
 export const loadUsage: readonly string[] = ['load [100] [64b] [20%] [CLIENT]', 'load off [CLIENT]'];
 
@@ -26,7 +26,7 @@ export function parseLoadRequests(
   text: string,
   names: NamedNodes,
 ): ParseResult<readonly Extract<WorkRequest, { type: 'load' }>[]> {
-  const words = text.split(/\s+/).flatMap((word) => (/^\d/.test(word) ? word : splitFaultWords(word)));
+  const words = text.split(/\s+/).flatMap((word) => (/^\d/.test(word) ? word : splitNames(word)));
   const isOff = ['off', 'stop', 'none'].includes(words[0] ?? '');
   const clients = new Set<NodeId>();
   let load = defaultLoad;

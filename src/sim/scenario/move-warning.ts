@@ -5,6 +5,7 @@ import { formatMove, type Move, withRoundOption } from './move.js';
 export function moveWarning(move: Move, hasRounds: boolean): string | null {
   const ignored = move.ignoredWords?.join(' ') ?? '';
   if (ignored !== '') return `"${ignored}" is ignored, so this command means "${formatMove(move)}"`;
+  if (move.isSplitAtComma === true) return `the comma separates two words, so this command means "${formatMove(move)}"`;
   if (move.type === 'partition' && move.savedWords !== undefined)
     return `no "|" separates the groups, so this command means "${formatMove(move)}"`;
   if ((move.type === 'release' || move.type === 'discard' || move.type === 'copy') && move.messages.to.length > 1)

@@ -12,6 +12,8 @@ export type Move = {
   readonly ignoredWords?: readonly string[];
   /** What a file has after the command's name, if that is translated. Output that quotes `words` repeats these. */
   readonly savedWords?: readonly string[];
+  /** Whether a file has a comma between an amount and a node, where it looks like a decimal comma. */
+  readonly isSplitAtComma?: true;
 } & Readonly<
   | ({ type: 'cluster'; options: readonly string[] } & ParsedCluster)
   | { type: 'election' | 'heal' | 'hold-nothing' | QueryType }

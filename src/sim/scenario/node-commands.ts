@@ -5,7 +5,7 @@ import { requestRejected } from '../../schema/session.js';
 import { decreeNumber, type NodeId } from '../../paxos/ballot.js';
 import { isSingleDecreeRecord } from '../../paxos/effect.js';
 import type { TraceRecord } from '../../schema/trace.js';
-import { findNamedNode, isGroupWord, parseNodes, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
+import { findNamedNode, isGroupWord, parseNodes, splitNames } from '../../faults/grammar/fault-grammar.js';
 import { readDisk } from '../world/disk.js';
 import {
   diskOf,
@@ -152,7 +152,7 @@ export function processCommand(
 }
 
 function groupCommand(scenario: ScenarioState, cluster: ScenarioCluster, move: MoveOf<'process'>): CommandResult {
-  const group = parseNodes(splitFaultWords(move.node), namedNodesOf(cluster));
+  const group = parseNodes(splitNames(move.node), namedNodesOf(cluster));
   if (!group.ok) return group;
   const lines = group.value.flatMap((node) => {
     const result = processCommand(scenario, cluster, { ...move, node: cluster.label(node) });

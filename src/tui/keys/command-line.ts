@@ -48,7 +48,7 @@ import { parsePauseAt, resumeCluster } from './pause-keys.js';
 import { isInBrowser, needsComputerText } from '../../system/platform.js';
 import { loadUsage } from '../../faults/grammar/load-command.js';
 import { withColumns } from '../state/column-nodes.js';
-import { parseNodes, splitFaultWords } from '../../faults/grammar/fault-grammar.js';
+import { parseNodes, splitNames } from '../../faults/grammar/fault-grammar.js';
 
 const offeredFormats = exportFormats.filter((format) => !isInBrowser || format !== 'html');
 
@@ -318,7 +318,7 @@ function parseExport({ text }: TypedCommand): ParsedCommand {
 /** The columns stand in the order in which they are named. */
 function parseColumns({ text, facts }: TypedCommand): ParsedCommand {
   const nodes = new Set<NodeId>();
-  for (const word of splitFaultWords(text).slice(1)) {
+  for (const word of splitNames(text).slice(1)) {
     const named = parseNodes([word], nodesOf(facts));
     if (!named.ok) return (word === 'leader' ? offerLeadersName(text, facts) : null) ?? named;
     for (const node of named.value) nodes.add(node);
