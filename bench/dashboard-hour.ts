@@ -95,6 +95,7 @@ async function drawInside(): Promise<void> {
     initialContent: { session },
     openTarget: async () => ({ ok: false, reason: 'there is nothing to open here' }),
     asciiBorders: false,
+    hasColours: true,
     savePlace: saveInFolder('.'),
     copyText,
     createLivePacking,

@@ -89,6 +89,7 @@ async function drawInside(): Promise<void> {
     initialContent: { session: player },
     openTarget: async () => ({ ok: false, reason: 'there is nothing to open here' }),
     asciiBorders: false,
+    hasColours: true,
     savePlace: saveInFolder('.'),
     copyText,
     createLivePacking,

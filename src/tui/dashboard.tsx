@@ -1,6 +1,6 @@
 /** Assembles the dashboard, handles signals and errors, and restores the terminal in every case. */
 import { render } from 'ink';
-import { asciiGlyphs, setBackground, unicodeGlyphs } from './terminal/look.js';
+import { asciiGlyphs, setBackground, setColours, unicodeGlyphs } from './terminal/look.js';
 import { chosenBackground } from './terminal/palette.js';
 import type { HomeEntry } from './state/menu.js';
 import { escHoldMs, listenToKeys } from './terminal/keys.js';
@@ -23,6 +23,7 @@ export type DashboardOptions = Omit<RunnerOptions, 'screen' | 'onError' | 'onExi
   /** Entries that the home screen shows right away, until `loadHomeEntries` returns the complete list. */
   readonly homeEntries: readonly HomeEntry[];
   readonly asciiBorders: boolean;
+  readonly hasColours: boolean;
 };
 
 const fatalErrorExitCode = 70;
@@ -31,6 +32,7 @@ const fatalErrorExitCode = 70;
 type DashboardExit = { readonly code: number; readonly reason: string | null };
 
 export async function showDashboard(options: DashboardOptions): Promise<number> {
+  setColours(options.hasColours);
   const screen = new Screen(process.stdout, process.stderr, options.asciiBorders);
   const parts = createDashboard(options, screen);
   const { store, runner, ended, fail, finish } = parts;

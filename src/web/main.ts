@@ -1,12 +1,9 @@
 /** The web page: runs the command line in its address, and afterwards the home screen. */
-import chalk from 'chalk';
 import { exitCodes } from '../cli/basics/exit-codes.js';
 import { addressOf, runAddress } from './address.js';
 import { browserInstallation } from './in-browser.js';
 import { openTerminal } from './terminal.js';
 
-// The colours are chosen when the dashboard is first imported. xterm.js has all 256, in every browser.
-chalk.level = 2;
 const terminal = openTerminal();
 const installation = { ...browserInstallation(), putInAddress, onLeave };
 let shownAddress = location.hash;

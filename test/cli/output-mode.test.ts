@@ -36,3 +36,7 @@ test.each([
 ])('chooses ASCII or Unicode for the environment %o with --ascii %s', (environment, ascii, isWanted) => {
   expect(isAsciiWanted(ascii === undefined ? {} : { ascii }, environment)).toBe(isWanted);
 });
+
+test('by default, the stream that is written to decides about colours', () => {
+  expect([true, false].map((isTTY) => isColourWanted({ color: true }, {}, { isTTY }))).toEqual([true, false]);
+});

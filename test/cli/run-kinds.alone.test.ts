@@ -160,9 +160,9 @@ const standIns = vi.hoisted(() => ({ given: [] as unknown[], records: [] as Trac
 
 vi.mock('../../src/cli/dashboard/terminal-guard.js', () => ({ guardTerminal: () => ({ dismiss: async () => {} }) }));
 vi.mock('../../src/tui/dashboard.js', () => ({
-  async showDashboard({ initialContent, openTarget, asciiBorders }: Parameters<typeof showDashboard>[0]) {
+  async showDashboard({ initialContent, openTarget, asciiBorders, hasColours }: Parameters<typeof showDashboard>[0]) {
     const content = 'playground' in initialContent ? initialContent.playground.records() : initialContent;
-    standIns.given.push(asciiBorders, process.env.FORCE_COLOR, 'session' in content ? content.showsEvidence : content);
+    standIns.given.push(asciiBorders, hasColours, 'session' in content ? content.showsEvidence : content);
     const opened = 'to' in content && content.to.type === 'preset' ? await openTarget(content.to) : null;
     const run = opened !== null && 'start' in opened ? await opened.start() : null;
     if (run === null || !('session' in run)) return 0;
@@ -218,7 +218,7 @@ beforeAll(async () => {
     .split('\n')
     .map((line) => parseTraceRecord(JSON.parse(line)));
   standIns.records = parsed.flatMap((each) => (each.ok ? [each.record] : []));
-  for (const [name, value] of Object.entries({ TERM: 'xterm', LC_ALL: 'C.UTF-8', NO_COLOR: '' }))
+  for (const [name, value] of Object.entries({ TERM: 'xterm', LC_ALL: 'C.UTF-8', NO_COLOR: '', FORCE_COLOR: '' }))
     vi.stubEnv(name, value);
   for (const stream of [process.stdin, process.stdout]) stream.isTTY = true;
   process.setMaxListeners(0);
@@ -230,7 +230,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function observe(words: readonly string[], isSkipped: boolean) {
   const out = path.join(folder, 'out');
   for (const name of readdirSync(out)) rmSync(path.join(out, name), { recursive: true });
-  vi.stubEnv('FORCE_COLOR', '');
   [standIns.given, isActionSkipped] = [[], isSkipped];
   const { code, stdout, stderr } = await runHere(...words);
   const notice = /^paxos-tui: (--[\w-]+) is ignored: .*\n/gm;

@@ -194,11 +194,14 @@ describe('without colours', () => {
     expect(terminal.written()).toMatch(/\u001b\[0;38;5;\d+m/);
   });
 
-  test('a terminal that reports 16 colours gets the same palette', async () => {
-    const terminal = kept(openProgram(['run'], size, { FORCE_COLOR: '1' }));
-    await terminal.until(/1 of 1 acceptor up/);
-    expect(terminal.written()).toMatch(/\u001b\[0;38;5;\d+m/);
-  });
+  test.each<{ [name: string]: string }>([{ FORCE_COLOR: '1' }, { CI: 'true' }, { TERM: 'foot' }])(
+    'with %o, the screen has the same palette',
+    async (env) => {
+      const terminal = kept(openProgram(['run'], size, env));
+      await terminal.until(/1 of 1 acceptor up/);
+      expect(terminal.written()).toMatch(/\u001b\[0;38;5;\d+m/);
+    },
+  );
 });
 
 test('with --ascii the screen has only ASCII characters', async () => {

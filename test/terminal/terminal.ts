@@ -58,7 +58,7 @@ function openTerminal(
   const child = pty.spawn(file, [...args], {
     cols: columns,
     rows,
-    name: 'xterm-256color',
+    name: env.TERM ?? 'xterm-256color',
     env: { ...plainEnv(), ...env },
   });
   const watchers = new Set<() => void>();

@@ -21,11 +21,15 @@ export function reportHeadlessFallback({ headless, json }: RunOptions): void {
  * Whether to use colours. --no-color wins over FORCE_COLOR, which wins over NO_COLOR. An empty variable is ignored. By
  * default, a terminal gets colours unless TERM is `dumb`, and a pipe gets no colours.
  */
-export function isColourWanted({ color }: Pick<RunOptions, 'color'>, environment = process.env): boolean {
+export function isColourWanted(
+  { color }: Pick<RunOptions, 'color'>,
+  environment = process.env,
+  output: { readonly isTTY?: boolean } = process.stdout,
+): boolean {
   const { FORCE_COLOR: force = '', NO_COLOR: refusal = '', TERM } = environment;
   if (!color) return false;
   if (force !== '') return force !== '0' && force !== 'false';
-  return refusal === '' && TERM !== 'dumb' && process.stdout.isTTY === true;
+  return refusal === '' && TERM !== 'dumb' && output.isTTY === true;
 }
 
 /**

@@ -85,8 +85,6 @@ async function startDashboard(
   installation: Installation,
 ): Promise<number> {
   const guard = await installation.computer?.guardTerminal();
-  // Ink's colour library reads this variable at import time.
-  if (!isColourWanted(options)) process.env.FORCE_COLOR = '0';
   const [{ showDashboard }, presets] = await Promise.all([
     import('../../tui/dashboard.js'),
     listPresets(installation.presetsFolder, installation.parsedPresetsFile),
@@ -114,6 +112,7 @@ async function startDashboard(
     loadBugPage: async (bug) =>
       (await import('../scenarios/broken-version-page.js')).brokenVersionPage(bug, installation),
     asciiBorders: isAsciiWanted(options),
+    hasColours: isColourWanted(options),
     savePlace: installation.savePlace,
     createLivePacking: installation.computer?.createLivePacking,
     copyText: installation.copyText,

@@ -14,12 +14,7 @@ import type { MessageState } from '../../views/trace/messages.js';
 
 export type Look = Pick<TextProps, 'color' | 'bold' | 'dimColor' | 'inverse'>;
 
-const hasColours = chalk.level > 0;
-// With colours disabled, chalk also drops bold, dim and inverse. The selection would be invisible without these styles,
-// so we turn them back on.
-if (!hasColours && process.stdout.isTTY) chalk.level = 1;
-// Many terminals that report 16 colours show 256. Reduced to 16, our frames would be black on black.
-if (hasColours && chalk.level === 1) chalk.level = 2;
+let hasColours = false;
 
 function looksOn(background: Background) {
   const coloured = (meaning: keyof Palette, style: Look = {}, withoutColours: Look = style): Look =>
@@ -54,8 +49,19 @@ const styles = new Map<Look, ChalkInstance>();
 
 /** Changes all looks in place. The terminal names its background only after the first frame may have been drawn. */
 export function setBackground(background: Background): void {
-  for (const [name, look] of Object.entries(looksOn(background))) Object.assign(looks[name as LookName], look);
+  const unstyled = { color: undefined, dimColor: undefined };
+  for (const [name, look] of Object.entries(looksOn(background)))
+    Object.assign(looks[name as LookName], unstyled, look);
   styles.clear();
+}
+
+/** Turns colours on or off, before the first frame. It overrules what chalk has guessed from the environment. */
+export function setColours(isWanted: boolean): void {
+  hasColours = isWanted;
+  // Many terminals that report 16 colours show 256. Reduced to 16, our frames would be black on black.
+  // At level 0, chalk would also drop bold, dim and inverse, and the selection would be invisible.
+  chalk.level = isWanted ? 2 : 1;
+  setBackground(assumedBackground(process.env));
 }
 
 // The styles above as string functions, for text that is painted without Ink.

@@ -26,6 +26,7 @@ import {
 } from '../../../schema/trace.js';
 import { type CourseOptions, type CourseRole, courseHelp, parseCourseArguments } from './course-options.js';
 import { exitCodes } from '../../../cli/basics/exit-codes.js';
+import { isColourWanted } from '../../../cli/basics/output-mode.js';
 import { signalExitCodes } from '../../../system/signal-codes.js';
 import {
   createLearnedValueWriter,
@@ -195,7 +196,7 @@ export async function createCourseLog(options: {
   if (level === 'error') return { logRecord: () => {}, flush: () => {} };
   if (level === 'warning') return createWarningLog(configuration, warn);
   const { createLogPrinter } = await import('../../../cli/output/log-printer.js');
-  const isColoured = process.stderr.isTTY === true && (process.env.NO_COLOR ?? '') === '';
+  const isColoured = isColourWanted({ color: true }, process.env, process.stderr);
   const printer = createLogPrinter({ level, isColoured, isLive: true, write: (text) => process.stderr.write(text) });
   printer.print([runRecord]);
   return { logRecord: (record) => printer.print([record]), flush: () => printer.flush() };
