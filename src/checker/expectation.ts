@@ -97,19 +97,24 @@ export function createExpectation(sharedView?: ClusterView): ExpectationFold {
 /** The explanation of a failed expectation when nothing is known to block the cluster. */
 export const noReasonFoundText = 'paxos-tui found no further cause. If the cluster is just slow, raise the time limit';
 
-/**
- * Explains why the cluster did not finish its work. Returns null if the cluster did finish, or if there is nothing to
- * explain.
- */
+export type UndecidedReason = {
+  /** Why the cluster did not finish its work. Null if it did finish, or if there is nothing to explain. */
+  readonly stuck: string | null;
+  /** Whether no cause is known, so that `stuck` only points to a warning or to the time limit. */
+  readonly isGuess?: true;
+};
+
 export function undecidedReason(
   preset: Preset | null,
   { state, cause, why, warnings }: ExpectationResult,
   stuck: string | null,
-): string | null {
+): UndecidedReason {
   const isAwaited = preset?.expect.outcome !== 'undecided';
-  if (state === 'held' && isAwaited) return null;
-  if (why !== undefined) return why;
-  return stuck ?? warnings ?? (state === 'failed' && isAwaited && cause === undefined ? noReasonFoundText : null);
+  if (state === 'held' && isAwaited) return { stuck: null };
+  const known = why ?? stuck;
+  if (known !== null) return { stuck: known };
+  const guess = warnings ?? (state === 'failed' && isAwaited && cause === undefined ? noReasonFoundText : null);
+  return { stuck: guess, isGuess: true };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The last lines of a headless run. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { noReasonFoundText } from '../../src/checker/expectation.js';
+import { noReasonFoundText, undecidedReason } from '../../src/checker/expectation.js';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
 import type { RunOptions } from '../../src/cli/basics/run-options.js';
@@ -18,7 +18,8 @@ test.each([
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const warnings = stuck === 'the run warned' ? { warnings: stuck } : {};
   const expectation = { state: 'failed', text: 'nothing was decided', ...warnings } as const;
-  printResult({ ...createJudge().verdict(), state }, { expectation, stuck }, '1', {} as RunOptions);
+  const reason = undecidedReason(null, expectation, stuck === 'a2 is down' ? stuck : null);
+  printResult({ ...createJudge().verdict(), state }, { expectation, ...reason }, '1', {} as RunOptions);
   expect(String(write.mock.calls[0]?.[0]).includes(`why: ${stuck}`)).toBe(isPrinted);
 });
 

@@ -55,6 +55,15 @@ describe.each(['multicast', 'replicas'])('after %s has idled', (name) => {
     expect(textOf(reader)).toContain('no recent row contains "chosen"');
   });
 
+  test('while a filter is typed, only a list that can search older items offers that', async () => {
+    const reader = readLog(await recordsOf(name, 40_000), limits);
+    await reader.press('3', 'f', ...'zzz');
+    expect(textOf(reader)).toContain('Enter searches older ones');
+    await reader.press('esc', '5', 'e', 'f', ...'zzz');
+    expect(textOf(reader)).toContain('no recent row contains "zzz"');
+    expect(textOf(reader)).not.toContain('Enter searches');
+  });
+
   test('hidden rows push no row out of a diagram that stays open', async () => {
     const feed = new RecordFeed(
       () => {},

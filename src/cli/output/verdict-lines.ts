@@ -1,5 +1,5 @@
 /** The verdict of a run, as lines of text and as an exit code. */
-import { isAsExpected, noReasonFoundText } from '../../checker/expectation.js';
+import { isAsExpected } from '../../checker/expectation.js';
 import { assumedLines, unclaimedFaults, type Verdict, type Violation } from '../../checker/verdict/verdict.js';
 import type { LearnerOutputCheck } from '../../views/cluster/course-checks.js';
 import { printable } from '../../views/words/printable.js';
@@ -43,8 +43,7 @@ export function printResult(verdict: Verdict, result: FinalResult, seedText: str
       : [`not checked: ${notChecked.join(', ')} (${notCheckedReason(notChecked)})`];
   // A violation, or whatever blocks progress, is a likelier cause than the time limit or a warning.
   const hasCause = verdict.state === 'violated' || progress.state === 'blocked';
-  const hasNoReason =
-    result.stuck === null || (hasCause && result.stuck === (result.expectation.warnings ?? noReasonFoundText));
+  const hasNoReason = result.stuck === null || (hasCause && result.isGuess === true);
   const reason = hasNoReason ? [] : [`why: ${result.stuck}`];
   printLines(
     [

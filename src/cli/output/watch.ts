@@ -3,6 +3,7 @@ import {
   createExpectation,
   type ExpectationResult,
   expectationOfTruncatedRun,
+  type UndecidedReason,
   undecidedReason,
 } from '../../checker/expectation.js';
 import { createJudge, type RunEnding } from '../../checker/judge.js';
@@ -44,10 +45,8 @@ export type SessionWatch = {
   preset(): Preset | null;
 };
 
-export type RunResult = {
+export type RunResult = UndecidedReason & {
   readonly expectation: ExpectationResult;
-  /** The reason why nothing is decided, or null. */
-  readonly stuck: string | null;
   /** Set if the recording was saved before the outcome was known. That is no failure. */
   readonly isSavedEarly?: boolean;
   /** The university course's checks of the learners' output. Present only for atomic broadcast. */
@@ -101,7 +100,7 @@ export function watchSession(
     const state = expectation.state(elapsedMs);
     return {
       expectation: state,
-      stuck: undecidedReason(preset, state, judge.verdict().stuck ?? expectation.silenceText()),
+      ...undecidedReason(preset, state, judge.verdict().stuck ?? expectation.silenceText()),
       checks: expectation.checks(),
     };
   };

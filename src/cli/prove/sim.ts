@@ -231,8 +231,8 @@ async function simulateOneSeed(preset: Preset, options: SimCommandOptions, place
   const quirkWords = (options.quirk ?? []).map((name) => ` --quirk ${name}`).join('');
   const changes = shellQuoted([...appArguments(options), ...options.set.flatMap((each) => ['--set', each])]);
   reportBugs(actingBugsOf(preset));
-  const stuck = undecidedReason(preset, trial.outcome, trial.stuck);
-  const result = { expectation: trial.outcome, stuck, checks: trial.checks ?? [] };
+  const reason = undecidedReason(preset, trial.outcome, trial.stuck);
+  const result = { expectation: trial.outcome, ...reason, checks: trial.checks ?? [] };
   printResult(
     trial.verdict,
     result,

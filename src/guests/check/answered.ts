@@ -20,11 +20,11 @@ import { percentOf } from '../../views/words/percent.js';
 type PendingRequest = { readonly node: NodeId | null; readonly isFinal: boolean };
 type RequestOutcome = 'fulfilled' | 'refused' | 'silent' | 'absent';
 
-/** We keep this many different errors, and as many warnings, since a program may put a counter in the text of each. */
+/** We keep this many different errors, since a program may put a counter in the text of each. */
 const countedErrorsMax = 100;
 
-/** Warnings are of one kind if they differ only in a node's name, a number or punctuation. */
-export const warningKindOf = (text: string): string => text.replaceAll(/\b[a-z]\d+\b|[\d(),:]+/g, '');
+/** The closing reason quotes at most this many warnings. */
+const quotedWarningsMax = 10;
 
 export class HostedAnswerTracker {
   readonly #outages = new OutageWatch();
@@ -37,7 +37,7 @@ export class HostedAnswerTracker {
   readonly #errorCounts = new Map<string, number>();
   /** The first program that exited by itself. */
   #crash: { readonly node: NodeId; readonly exitText: string } | null = null;
-  /** The first warning of each kind. Null until a process starts, since earlier ones are about the program's file. */
+  /** The first warning of each topic. Null until a process starts, since earlier ones are about the program's file. */
   #warnings: Map<string, string> | null = null;
 
   fold(record: TraceRecord): void {
@@ -48,9 +48,8 @@ export class HostedAnswerTracker {
     if (record.kind === 'step') this.#step(record);
     if (record.kind === 'process') this.#warnings ??= new Map();
     if (record.kind === 'note' && record.level === 'warning' && this.#warnings !== null) {
-      // A program chooses what is quoted, and so could make any number of kinds.
-      const kind = warningKindOf(record.text.replaceAll(/"[^"]*"/g, ''));
-      if (!this.#warnings.has(kind) && this.#warnings.size < countedErrorsMax) this.#warnings.set(kind, record.text);
+      const { text, topic = text } = record;
+      if (!this.#warnings.has(topic) && this.#warnings.size < quotedWarningsMax) this.#warnings.set(topic, text);
     }
   }
 

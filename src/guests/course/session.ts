@@ -140,7 +140,7 @@ class CourseSession {
         deliver: (datagram) => this.#deliver(datagram),
         messageTypeOf: ({ text }) => hostedMessageParts(text).type,
         byteCountOf: ({ bytes }) => bytes.length,
-        warn: (text) => this.#run.note('warning', text),
+        warn: (text) => this.#run.warn('full-network', text),
       },
     );
     this.#programs = new HostedPrograms({
@@ -218,8 +218,8 @@ class CourseSession {
       onEvent: (event) => this.#handleRelayEvent(event),
       onDatagram: (datagram) => this.#handleDatagram(datagram),
       onUnexpectedExit: () =>
-        this.#run.note(
-          'warning',
+        this.#run.warn(
+          'no-relay',
           "paxos-tui's message relay has exited, so your programs can no longer reach each other",
         ),
     });
@@ -347,8 +347,8 @@ class CourseSession {
     const why =
       "Pass the config file's path as an argument to every process that you start. " +
       "The course's tests use that path to find the processes to stop";
-    this.#run.note(
-      'warning',
+    this.#run.warn(
+      'leftovers',
       `${name} was stopped, but left processes running: "${truncateText(first, 80)}"${more}. ${why}`,
     );
   }
@@ -449,8 +449,8 @@ class CourseSession {
     node.printedLineCount += lines.length;
     node.printedBytes += bytesOfLines(lines);
     if (this.#hasPrintedTooMuch(node))
-      this.#run.note(
-        'warning',
+      this.#run.warn(
+        'long-output',
         `${node.name} printed far more than the clients submit, so its further output is ignored`,
       );
   }
@@ -483,7 +483,7 @@ class CourseSession {
     const why = 'perhaps it is waiting for a lost message, or does not flush its output after each line';
     const warning = `${received}: ${why}${learner.program?.bufferedOutputHint() ?? ''}`;
     this.#silence = { learner, warning };
-    this.#run.note('warning', warning);
+    this.#run.warn('silent-learner', warning);
   }
 
   get #isDecidable(): boolean {
@@ -550,21 +550,24 @@ class CourseSession {
       this.#onRelayOpened(`cannot receive the programs' multicast messages; the system reports "${event.reason}"`);
     if (event.type === 'unread') {
       const lost = formatQuantity(event.datagrams, 'message');
-      this.#run.note('warning', `your programs send more than paxos-tui can follow, so it dropped ${lost}`);
+      this.#run.warn('unread', `your programs send more than paxos-tui can follow, so it dropped ${lost}`);
     }
     const node = 'node' in event ? this.#programs.find(event.node) : undefined;
     if (node === undefined) return;
     if (event.type === 'listens') node.onListening();
     if (event.type === 'deaf') {
-      this.#run.note(
-        'warning',
+      this.#run.warn(
+        'deaf-relay',
         `messages from ${node.name} to other ${node.role} are lost, because paxos-tui cannot listen on their port. ` +
           'Install Perl, or let the program set SO_REUSEADDR and SO_REUSEPORT before it binds its socket',
       );
     }
     if (event.type === 'overflow') {
       const lost = formatQuantity(event.datagrams, 'message');
-      this.#run.note('warning', `${node.name} read its messages too slowly, so the operating system dropped ${lost}`);
+      this.#run.warn(
+        'slow-reader',
+        `${node.name} read its messages too slowly, so the operating system dropped ${lost}`,
+      );
     }
   }
 

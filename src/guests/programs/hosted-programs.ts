@@ -152,7 +152,7 @@ export class HostedPrograms<Node extends ProgramNode> {
     if (node.incarnation !== incarnation) return requestRejected(`${node.name} is already being restarted`);
     const failure = await start(node);
     if (failure === null) return requestAccepted;
-    run.note('warning', failure.reason);
+    run.warn('failed-restart', failure.reason);
     return requestRejected(failure.reason);
   }
 

@@ -150,7 +150,7 @@ export class HostedRun {
     if (shortage === null || this.#isShortageReported) return;
     this.#isShortageReported = true;
     const why = `perhaps because it hangs, or because ${processorShortageTexts[shortage]}`;
-    this.note('warning', `${name} did not answer a request, ${why}${shortage === 'ours' ? advice : ''}`);
+    this.warn('busy-machine', `${name} did not answer a request, ${why}${shortage === 'ours' ? advice : ''}`);
   }
 
   /** Returns how long other software has kept the machine busy, or null if the system does not report CPU times. */
@@ -208,6 +208,11 @@ export class HostedRun {
 
   note(level: 'info' | 'warning', text: string): void {
     this.record({ kind: 'note', level, text });
+  }
+
+  /** Notes a warning that may recur with other details, such as another node. */
+  warn(topic: string, text: string): void {
+    this.record({ kind: 'note', level: 'warning', text, topic });
   }
 
   /** Withdraws a warning that has proved wrong. */

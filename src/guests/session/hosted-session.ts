@@ -143,7 +143,6 @@ class HostedSession {
       .filter((node) => nodes.every((each) => each.node !== node))
       .map((node): NetworkParticipant => ({ node, name: labelOf(configuration, node), incarnation: 1, sequence: 0 }));
     this.#participants = new Map([...nodes, ...others].map((participant) => [participant.name, participant]));
-    const warn = (text: string): void => this.#run.note('warning', text);
     this.#network = new HostedNetwork(
       { seed, rules, groups },
       {
@@ -153,7 +152,7 @@ class HostedSession {
         // `String` throws for an object that has a field "toString".
         messageTypeOf: ({ body: { type } }) => (typeof type === 'object' ? JSON.stringify(type) : String(type)),
         byteCountOf: ({ text }) => Buffer.byteLength(text),
-        warn,
+        warn: (text) => this.#run.warn('full-network', text),
       },
     );
     this.#programs = new HostedPrograms({
@@ -167,6 +166,7 @@ class HostedSession {
     this.#services = new Map(
       serviceNames.flatMap((name, index) => {
         const service = this.#participants.get(name);
+        const warn = (text: string): void => this.#run.warn('full-store', text);
         return service === undefined ? [] : [[service.node, createService(name, randomFor(10 + index), warn)]];
       }),
     );
@@ -257,8 +257,8 @@ class HostedSession {
     const { code, text } = answers[place] ?? {};
     const error = quoteOf(stringifyExactJson({ code, text }) ?? '');
     const name = this.#programs.nodes[place]?.name;
-    this.#run.note(
-      'warning',
+    this.#run.warn(
+      'topology-error',
       `${name} answered the "topology" message with the error ${error}. ` +
         `That message lists each node's neighbours; answer it with "topology_ok"`,
     );
@@ -277,7 +277,7 @@ class HostedSession {
       onOutput: (lines) => this.#handleOutput(node, lines),
       onLineTooLong: () => {
         node.hasLongLine = true;
-        this.#run.note('warning', `${node.name} ${lineTooLongText}`);
+        this.#run.warn('long-line', `${node.name} ${lineTooLongText}`);
       },
       onEndlessLine: (beginning) => {
         const report = invalidLineReport(quoteOf(beginning), `no line break in ${endlessLineMebibytes} MiB`);
@@ -330,7 +330,10 @@ class HostedSession {
       },
       onUnknownReceiver: (name) => {
         const dest = truncateText(name, 40);
-        this.#warnOnce(`${node.name} sends a message to "${dest}", but no node, client or service has that name`);
+        this.#warnOnce(
+          'unknown-receiver',
+          `${node.name} sends a message to "${dest}", but no node, client or service has that name`,
+        );
       },
     });
     node.messageCount += envelopes.length;
@@ -394,10 +397,10 @@ class HostedSession {
     return requestAccepted;
   }
 
-  #warnOnce(text: string): void {
+  #warnOnce(topic: string, text: string): void {
     if (this.#reported.has(text) || this.#reported.size > 100) return;
     this.#reported.add(text);
-    this.#run.note('warning', text);
+    this.#run.warn(topic, text);
   }
 
   /** Counts an invalid line. Returns whether to show the line. */
@@ -406,7 +409,8 @@ class HostedSession {
       this.#run.schedule(invalidLineWindowMs, () => {
         const left = node.invalidLineCount - invalidLinesMax;
         node.invalidLineCount = 0;
-        if (left > 0) this.#run.note('warning', `${node.name} printed ${left} more lines that are not valid messages`);
+        if (left > 0)
+          this.#run.warn('invalid-lines', `${node.name} printed ${left} more lines that are not valid messages`);
       });
     }
     return node.invalidLineCount <= invalidLinesMax;
@@ -414,6 +418,7 @@ class HostedSession {
 
   #warnOfDelayedAnswers({ name }: HostedNode): void {
     this.#warnOnce(
+      'delayed-answers',
       `${name} answers each request only when the next one arrives. Perhaps your program reads several lines ` +
         'at once, but handles only the first. Handle every line before you read more input',
     );
@@ -425,7 +430,10 @@ class HostedSession {
     if (program !== null && program.unreadBytes > 0 && !program.isPaused && !node.isSlowReaderReported) {
       node.isSlowReaderReported = true;
       const size = `${formatThousands(Math.ceil(program.unreadBytes / 1_000))} kB`;
-      this.#run.note('warning', `${name} reads its standard input too slowly: ${size} of messages are still unread`);
+      this.#run.warn(
+        'slow-reader',
+        `${name} reads its standard input too slowly: ${size} of messages are still unread`,
+      );
     }
     // The warning about that line has given a likelier reason than the load.
     if (node.hasLongLine) return;
@@ -449,7 +457,7 @@ class HostedSession {
     const sinceMs = this.#run.nowMs();
     this.#run.schedule(trafficCheckIntervalMs, () => {
       const flood = this.#traffic.trafficWarning(this.#run.nowMs() - sinceMs);
-      if (flood !== null) this.#run.note('warning', flood);
+      if (flood !== null) this.#run.warn('flood', flood);
       this.#watchTraffic();
     });
   }

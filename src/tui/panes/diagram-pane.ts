@@ -95,6 +95,7 @@ function repaintDiagram(options: DiagramPaneOptions): readonly string[] {
   const list: ListView = {
     ...listSettingsOf(state, 'eventLog', facts),
     itemNoun: 'row',
+    canSearchOlder: false,
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
     droppedCount: view.droppedEventCount,

@@ -102,6 +102,7 @@ export function paintMessages(options: WindowPaneOptions<MessageView>): readonly
     level: 'info', // A dummy value: messages have no log level.
     hiddenItems: state.eventLog.level === 'debug' ? null : protocolScreenOf(facts).routineMessagesText,
     itemNoun: 'message',
+    canSearchOlder: true,
     newerCount: window.follows ? null : window.newer,
     matchCount: page.matchCount,
     droppedCount,

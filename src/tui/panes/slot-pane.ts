@@ -55,6 +55,7 @@ export function paintSlots(options: PaneOptions & { readonly window: ListWindow<
   ]);
   const view: ListView = {
     itemNoun: 'slot',
+    canSearchOlder: false,
     ...listSettingsOf(state, 'eventLog', facts),
     onlyNode: null,
     level: 'info',

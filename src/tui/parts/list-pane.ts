@@ -60,9 +60,11 @@ export type ListView = {
   readonly matchCount: number;
   /** Number of older items that the list has dropped. */
   readonly droppedCount: number;
+  /** Whether a filter also searches the dropped items. */
+  readonly canSearchOlder: boolean;
   /**
    * Items that match the filter, but are too old to be in the list. We recover them by replaying the run. Null without
-   * a filter. The diagram and the slot view do not use this field.
+   * a filter, and without `canSearchOlder`.
    */
   readonly olderItems: OlderItems<unknown> | null;
 };
@@ -187,7 +189,7 @@ export function emptyListReason(view: ListView, { events }: RunFacts, otherwise:
   const hidden = hiddenItems === null ? '' : ` (${hiddenItems} are hidden)`;
   if (filter !== '') {
     const verb = parseTextFilter(filter).excluded.length > 0 ? 'passes' : 'contains';
-    const older = droppedCount > 0 && ['line', 'message'].includes(itemNoun) ? '; Enter searches older ones' : '';
+    const older = droppedCount > 0 && view.canSearchOlder ? '; Enter searches older ones' : '';
     const advice = view.isTyping ? older : '; Esc clears the filter';
     return `no ${items}${onlyNode === null ? '' : ` of ${onlyNode}`} ${verb} "${filter}"${hidden}${advice}`;
   }

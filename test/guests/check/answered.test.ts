@@ -116,21 +116,22 @@ test.each<[string, readonly Exchange[], Events, string | undefined]>([
 ])('after %s, more time is suggested only if it could help', (_name, exchanges, events, cause) => {
   const outcome = expectationOf(exchanges, events);
   expect(outcome.cause).toBe(cause);
-  expect(undecidedReason(null, outcome, null) === null).toBe(cause !== undefined);
+  expect(undecidedReason(null, outcome, null).stuck === null).toBe(cause !== undefined);
 });
 
 /** Returns the closing reason of a run with a warning about the program's file, and then these. */
 function reasonAfter(warnings: readonly string[], exchanges: readonly Exchange[], isCrash = false): string | null {
   const expectation = createExpectation();
+  const topicOf = (text: string) => (text.includes(' left ') ? { topic: 'slow-reader' } : {});
   const note = (text: string, level = 'warning') =>
-    expectation.fold({ kind: 'note', node: null, level, text } as never);
+    expectation.fold({ kind: 'note', node: null, level, text, ...topicOf(text) } as never);
   for (const record of traceOf('echo', exchanges, [[0, { ...exit, expected: !isCrash }]])) {
     if (record.kind === 'end') for (const text of warnings) note(text);
     expectation.fold(record);
     if (record.kind === 'run') note('the file is not executable');
     if (record.kind === 'process') note('the time limit is reached', 'info');
   }
-  return undecidedReason(null, expectation.state(0), null);
+  return undecidedReason(null, expectation.state(0), null).stuck;
 }
 
 test.each<[string, readonly string[], Exchange, string | null]>([

@@ -107,7 +107,7 @@ test.each<[HostedStartResult & { ok: false }, Partial<Attempt>]>([
 ])('programs that do not start: %o', async (start, expected) => {
   const records = [...traceOf('echo', [], [[0, { ...exited, code: 1 }]]), note('warning', 'n0 is odd')];
   expect(await runAttempt(clusterOf(records, start), wishes)).toEqual({
-    ...{ state: 'not started', remarks: ['n0 is odd'], recording: null, ...expected },
+    ...{ state: 'not started', remarks: [{ topic: 'n0 is odd', text: 'n0 is odd' }], recording: null, ...expected },
   });
 });
 
@@ -122,12 +122,15 @@ test('the remarks list warnings that were not retracted, and unexpected exits wi
         [1, { ...exited, code: 3, expected: true }],
       ],
     ),
-    note('warning', 'n1 floods the others'),
+    { ...note('warning', 'n1 floods the others'), topic: 'flood' },
     note('warning', 'n1 printed nothing yet'),
     note('info', 'clients begin'),
     { ...note('info', 'n1 prints after all'), withdraws: 'n1 printed nothing yet' },
   ];
-  expect((await judged(records)).remarks).toEqual(['n1 ended by itself: exit 3', 'n1 floods the others']);
+  expect((await judged(records)).remarks).toEqual([
+    { topic: 'exit 3', text: 'n1 ended by itself: exit 3', isInReason: true },
+    { topic: 'flood', text: 'n1 floods the others' },
+  ]);
 });
 
 test('a run is stopped early after a conclusive violation', async () => {

@@ -17,7 +17,12 @@ const passed: TestResult = { state: 'passed', cause: null, reason: '', remarks: 
 const busy: TestResult = { ...passed, state: 'too busy', cause: 'late', reason: 'others kept this machine busy' };
 const wrong: TestResult = {
   ...{ ...passed, state: 'wrong', cause: 'once-each', reason: 'l1 printed "<7>" twice', recording: 'my runs/x.ndjson' },
-  remarks: ['n1 floods the others 7 times', 'n2 floods the others 9 times'],
+  remarks: [
+    { topic: 'flood', text: 'n1 floods the others 7 times' },
+    { topic: 'flood', text: 'n2 and n3 flood the others' },
+    { topic: 'exit 3', text: 'n2 ended by itself: exit 3' },
+    { topic: 'exit 3', text: 'n1 ended by itself: exit 3', isInReason: true },
+  ],
 };
 const gradeOf = (name: string, run: TestResult, loss?: TestResult, problem: string | null = null): Grade => ({
   ...{ name, problem },

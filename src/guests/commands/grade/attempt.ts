@@ -26,12 +26,17 @@ export type Attempt = {
   /** One sentence that says why the test was not passed, or what a pass is worth. It is empty for a plain pass. */
   readonly reason: string;
   /** Warnings about the programs. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
   /** Path of the recording of a failed attempt; null if it could not be kept. */
   readonly recording: string | null;
   /** The failing schedule of a search, and the command that replays it. */
   readonly schedule?: { readonly file: string; readonly command: string };
 };
+
+/** A report has one remark of each topic, and none if the reason of a test covers that topic. */
+export type Remark = { readonly topic: string; readonly text: string; readonly isInReason?: true };
+
+export const remarkOf = (text: string, topic = text): Remark => ({ topic, text: printable(text) });
 
 export type MeasuredAttempt = { readonly attempt: Attempt; readonly busyTime: BusyTime };
 
@@ -60,9 +65,10 @@ export async function runAttempt(
   cluster: HostedCluster,
   { recording, whenInterrupted, isConclusiveCause }: AttemptOptions,
 ): Promise<Attempt> {
-  const remarks = new Set<string>();
+  /** By their text. */
+  const remarks = new Map<string, Remark>();
   let isEnding = false;
-  const crashes = new Set<string>();
+  const crashes = new Map<string, Remark>();
   let keptPath: string | null = null;
   const watchContext = { isCutShort: false, isSilent: true };
   const { promise: isProven, resolve: settle } = Promise.withResolvers<void>();
@@ -78,10 +84,11 @@ export async function runAttempt(
       return preset === null ? `n${node}` : labelOf(preset.configuration, node);
     };
     for (const record of records) {
-      const exit = crashText(record, labelIn);
-      if (exit !== null) for (const texts of [crashes, remarks]) texts.add(exit);
-      if (record.kind === 'note' && record.level === 'warning') remarks.add(printable(record.text));
-      if (record.kind === 'note' && record.withdraws !== undefined) remarks.delete(printable(record.withdraws));
+      const exit = crashRemark(record, labelIn);
+      if (exit !== null) crashes.set(exit.text, exit);
+      if (record.kind !== 'note') continue;
+      if (record.level === 'warning') remarks.set(record.text, remarkOf(record.text, record.topic));
+      if (record.withdraws !== undefined) remarks.delete(record.withdraws);
     }
   });
   try {
@@ -90,9 +97,8 @@ export async function runAttempt(
       await cluster.close();
       const cause = start.problem === 'late' ? 'late' : null;
       const reason = printable(start.reason.split('\n')[0] ?? '');
-      // Drop the remarks about a process that exited, since `reason` already reports the exit.
-      const others = [...remarks].filter((remark) => !crashes.has(remark));
-      return { state: 'not started', cause, reason, remarks: others, recording: null };
+      // The crashes are left out, since `reason` already reports the exit.
+      return { state: 'not started', cause, reason, remarks: [...remarks.values()], recording: null };
     }
     const isOver = Promise.race([whenInterrupted, isProven]).then(() => null);
     const end = await Promise.race([cluster.finishedAtMs, cluster.ended, isOver]);
@@ -105,8 +111,11 @@ export async function runAttempt(
     const { violations, unknown, state } = watch.verdict();
     const { expectation } = watch.result(null);
     const [first] = violations;
-    const details = { remarks: [...remarks], recording: cluster.recordingProblem() === null ? keptPath : null };
-    const [crash] = crashes;
+    const details = {
+      remarks: [...crashes.values(), ...remarks.values()],
+      recording: cluster.recordingProblem() === null ? keptPath : null,
+    };
+    const [crash] = crashes.values();
     const hasCrashed = crash !== undefined || expectation.cause === 'crash';
     if (first !== undefined) {
       const cause = hasCrashed && !isConclusiveCause(first.property) ? 'crash' : first.property;
@@ -114,9 +123,10 @@ export async function runAttempt(
     }
     if (expectation.state !== 'held') {
       const isUnnamed = crash !== undefined && expectation.cause !== 'crash';
-      const reason = printable(isUnnamed ? `${crash}; ${expectation.text}` : expectation.text);
+      const reason = printable(isUnnamed ? `${crash.text}; ${expectation.text}` : expectation.text);
       const cause = expectation.cause === 'outage' ? 'outage' : 'late';
-      return { state: 'failed', cause: hasCrashed ? 'crash' : cause, reason, ...details };
+      const marked = details.remarks.map((each): Remark => (each === crash ? { ...each, isInReason: true } : each));
+      return { state: 'failed', cause: hasCrashed ? 'crash' : cause, reason, ...details, remarks: marked };
     }
     if (state === 'unknown') return { state, cause: 'late', reason: printable(unknown[0] ?? ''), ...details };
     return { state: 'passed', cause: null, reason: '', ...details };
@@ -125,13 +135,13 @@ export async function runAttempt(
   }
 }
 
-/** Returns a sentence if the record says that a program exited by itself with an error. */
-function crashText(record: TraceRecord, labelIn: (node: NodeId) => string): string | null {
+/** Returns a remark if the record says that a program exited by itself with an error. */
+function crashRemark(record: TraceRecord, labelIn: (node: NodeId) => string): Remark | null {
   if (record.kind !== 'process' || record.event.type !== 'exited') return null;
   const { event, subject } = record;
   return event.expected || event.code === 0
     ? null
-    : printable(`${labelIn(subject)} ended by itself: ${formatExit(event)}`);
+    : remarkOf(`${labelIn(subject)} ended by itself: ${formatExit(event)}`, `exit ${event.signal ?? event.code}`);
 }
 
 export type GradeTest = {

@@ -21,7 +21,7 @@ import {
 import { createHuntPlan } from '../hunt.js';
 import { doubtText, failureText, type HuntedCommand, replayCommand, triedText, unrepeatedText } from '../hunt-words.js';
 import { type HuntFault, schedulesWanted } from '../../../schema/hosted-settings.js';
-import { type Attempt, type MeasuredAttempt, silentRunOptions, type TestLimits } from './attempt.js';
+import { type Attempt, type MeasuredAttempt, silentRunOptions, type TestLimits, remarkOf } from './attempt.js';
 
 export type HuntTest = {
   /** The program, as the command `hunt` would get it. */
@@ -60,7 +60,7 @@ export async function runHuntTest(
   });
   const attempt = attemptFor(outcome, test, limits);
   return {
-    attempt: { ...attempt, remarks: [...test.remarks, ...attempt.remarks] },
+    attempt: { ...attempt, remarks: [...test.remarks.map((text) => remarkOf(text)), ...attempt.remarks] },
     busyTime: load.busyTime() ?? (await measureOtherLoad()),
   };
 }
@@ -87,7 +87,7 @@ export function unreportedFailure(test: HuntTest, limits: TestLimits): Attempt |
   return {
     ...attempt,
     reason: `in the check before the first test, ${reason}`,
-    remarks: [...test.remarks, ...remarks],
+    remarks: [...test.remarks.map((text) => remarkOf(text)), ...remarks],
   };
 }
 
@@ -199,13 +199,15 @@ function failedAttempt(outcome: FailedOutcome, test: HuntTest, limits: TestLimit
   try {
     writeFileSync(file, failureText(outcome, { own: test.program, file, seed: test.seed }));
   } catch (error) {
-    return { ...attempt, remarks: [`${file}: ${writeErrorReason(error)}`] };
+    return { ...attempt, remarks: [remarkOf(`${file}: ${writeErrorReason(error)}`)] };
   }
   const schedule = { file, command: replayCommand(test.program, file) };
   // A node that did not start has left nothing to record.
   if (found.recording.length === 0) return { ...attempt, schedule };
   const problem = writeRecording(recording, found.recording);
-  return problem === null ? { ...attempt, schedule, recording } : { ...attempt, schedule, remarks: [problem] };
+  return problem === null
+    ? { ...attempt, schedule, recording }
+    : { ...attempt, schedule, remarks: [remarkOf(problem)] };
 }
 
 const attemptOf = (state: Attempt['state'], cause: Attempt['cause'], reason: string): Attempt => ({

@@ -4,7 +4,6 @@ import { escapeXml } from '../../../recording/diagram/svg-element.js';
 import { csvOf } from '../../../views/words/csv.js';
 import { printable } from '../../../views/words/printable.js';
 import { shellQuoted, formatQuantity } from '../../../views/words/words.js';
-import { warningKindOf } from '../../check/answered.js';
 import type { Attempt, GradeTest } from './attempt.js';
 import { ownCommand } from '../../../system/own-command.js';
 
@@ -84,17 +83,12 @@ const replayCommands = ({ recording, schedule }: TestResult): readonly string[] 
   ...(schedule === undefined ? [] : [schedule.command]),
 ];
 
-/** Returns one remark of each kind, unless it is already part of a test's failure reason. */
+/** Returns one remark of each topic, unless a test's failure reason covers it. */
 function distinctRemarks(results: Grade['results']): readonly string[] {
-  const reasons = [...results.values()].map(({ reason }) => warningKindOf(reason));
-  const told = new Map<string, string>();
-  for (const { remarks } of results.values()) {
-    for (const remark of remarks) {
-      const kind = warningKindOf(remark);
-      if (!told.has(kind) && !reasons.some((reason) => reason.includes(kind))) told.set(kind, remark);
-    }
-  }
-  return [...told.values()];
+  const remarks = [...results.values()].flatMap((result) => result.remarks);
+  return [...Map.groupBy(remarks, ({ topic }) => topic).values()]
+    .filter((ofTopic) => ofTopic.every(({ isInReason }) => isInReason !== true))
+    .flatMap(([first]) => first?.text ?? []);
 }
 
 export function gradesCsv(grades: readonly Grade[], tests: readonly GradeTest[]): string {
