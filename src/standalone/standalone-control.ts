@@ -23,6 +23,8 @@ import type { HubToWorker } from '../schema/control.js';
 import type { ProcessEvent } from '../schema/trace.js';
 import type { HelloFrame, WorkerLink } from '../cluster/hub/hub.js';
 import type { Journal } from '../cluster/run/journal.js';
+import { ownCommand } from '../system/own-command.js';
+import { shellQuoted } from '../views/words/words.js';
 import { foreignClockText } from '../faults/grammar/pause-requests.js';
 
 export class StandaloneControl {
@@ -143,7 +145,9 @@ export class StandaloneNodes implements RequestReceivers {
   }
 
   get startClientHint(): string {
-    return `; start one with ${usesMulticast(this.#configuration) ? 'client.sh' : 'paxos-tui client --config'}`;
+    if (usesMulticast(this.#configuration)) return '; start one with client.sh';
+    // Such a preset is named after its file.
+    return `; start one with ${ownCommand} client --config ${shellQuoted([this.runtimeSettings.preset.name])}`;
   }
 
   isReachable(node: NodeId): boolean {

@@ -1,5 +1,5 @@
 /** Files of a different kind than the command expects. The error names the kind of file and the right command. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -38,6 +38,15 @@ const conf = ['clients', 'proposers', 'acceptors', 'learners']
 const libPaxosWords =
   'paxos.conf:2: "replica 0 127.0.0.1 8800" is a setting for another program (LibPaxos). ' +
   'paxos-tui cannot read this file. Write a config.txt instead, with one line per replica, such as "localhost 8800"';
+
+test("beside a student's programs, a script of the course leads to host, since course-kit would refuse", async () => {
+  await mkdir(path.join(folder, 'own', 'paxos'), { recursive: true });
+  expect(await told('own/run.sh', harness, preset)).toContain('run "paxos-tui course-kit own/paxos"');
+  await writeFile(path.join(folder, 'own', 'paxos', 'acceptor.sh'), '');
+  const advice = await told('own/run.sh', harness, preset);
+  expect(advice).toContain('run "paxos-tui host --course own/paxos"');
+  expect(advice).not.toContain('course-kit');
+});
 
 describe('a file that is loaded as a preset', () => {
   test.each([

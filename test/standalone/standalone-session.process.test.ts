@@ -113,7 +113,7 @@ test('a session forwards proposals and injects faults, and the nodes keep runnin
   await place.replica();
   expect(await session.request({ type: 'propose', value: 'get A', proposer: null, client: null })).toEqual({
     ok: false,
-    reason: 'no client is running; start one with paxos-tui client --config',
+    reason: expect.stringMatching(/^no client is running; start one with paxos-tui client --config \S*config\.txt$/),
   });
   const client = await place.client();
   const [found] = await Promise.all([

@@ -65,6 +65,17 @@ test('the client prints each answer, completes a known key on tab, and exits on 
   expect(await terminal.exited).toBe(0);
 });
 
+test('the answer cuts a long message between two characters', async () => {
+  startReplicas('chat');
+  const terminal = openClient('--name', 'Ann');
+  await terminal.until(/^Ann>/m);
+  for (const letters of ['a'.repeat(15), 'b'.repeat(16)]) {
+    terminal.press(`${letters}${'😀'.repeat(12)}\r`);
+    await terminal.until(new RegExp(`answered ".*${letters}.*…" in`));
+  }
+  expect(terminal.written()).not.toContain('\uFFFD');
+});
+
 test('a chat message appears at other clients without disturbing what they are typing', async () => {
   startReplicas('chat');
   const [ann, bob] = [openClient('--name', 'Ann'), openClient('--name', 'Bob')];

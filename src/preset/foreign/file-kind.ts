@@ -2,6 +2,8 @@
  * Works out what kind of file the user gave, from the file's name and content. For a known but unsupported kind, such
  * as a Python script, returns advice on what to do instead.
  */
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
 import { shellQuoted } from '../../views/words/words.js';
 import { parseReplicaLine } from './config-file.js';
 import { presetOfCourseScript } from './other-commands.js';
@@ -140,14 +142,27 @@ function unsupportedCourseScriptReason(file: string, text: string): string | nul
     );
   }
   if (!/(?:^|[\s/])(?:acceptor|learner)\.sh\s+\S/m.test(text)) return null;
+  const folderPath = path.join(path.dirname(file), 'paxos');
+  const folder = shellQuoted([folderPath]);
   return [
     `${file}: paxos-tui cannot open this script, but you can run the script with bash`,
-    `to prepare, run "${ownCommand} course-kit paxos". This creates the node programs in the folder "paxos"`,
-    `to start the script, run "bash ${shellQuoted([file])} paxos 100". ` +
+    hasFiles(folderPath)
+      ? `to test the programs in the folder "${folderPath}", run "${ownCommand} host --course ${folder}"`
+      : `to prepare, run "${ownCommand} course-kit ${folder}". This creates the node programs in that folder`,
+    `to start the script, run "bash ${shellQuoted([file])} ${folder} 100". ` +
       "The course's scripts take that folder and a count of values",
     'for a preset of this course, which takes neither nodes nor loss from your script, ' +
       `run "${ownCommand} ${presetOfCourseScript(file)}"`,
   ].join('\n');
+}
+
+function hasFiles(folder: string): boolean {
+  try {
+    return readdirSync(folder).length > 0;
+  } catch {
+    // The advised `course-kit` creates a missing folder, and explains any other problem.
+    return false;
+  }
 }
 
 /** For the files of the course's 2025 edition, whose nodes start as `main.py -r ROLE` and find their groups in JSON. */

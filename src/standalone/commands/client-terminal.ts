@@ -11,6 +11,7 @@ import {
   chatCommands,
   completeChatCommand,
 } from '../../protocols/log/view/app-usage.js';
+import { truncate } from '../../tui/terminal/width.js';
 import { printable } from '../../views/words/printable.js';
 import { plainResult } from '../../views/words/recorded-words.js';
 import { formatQuantity } from '../../views/words/words.js';
@@ -155,9 +156,9 @@ function formatAnsweredRequest(
   { operation, result, replica, latencyMs }: AnsweredRequest,
   dim: (text: string) => string,
 ): string {
-  const shown = operation.length > 30 ? `${operation.slice(0, 29)}…` : operation;
+  const shown = truncate(operation, 30);
   const who = replica === null ? 'the cluster' : `replica ${replica}`;
-  const complete = dim(`   (${who} answered "${printable(shown)}" in ${Math.max(1, Math.round(latencyMs))} ms)`);
+  const complete = dim(`   (${who} answered "${shown}" in ${Math.max(1, Math.round(latencyMs))} ms)`);
   return `${printable(plainResult(result).replaceAll('\t', '    '))}${complete}`;
 }
 

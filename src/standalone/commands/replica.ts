@@ -23,6 +23,7 @@ import { reportInterruption, watchForInterruption } from '../../cli/basics/inter
 import { exitWithUsageError, printNotice } from '../../cli/basics/say.js';
 import { shellQuoted } from '../../views/words/words.js';
 import { createReplicaOutput, historyLineLegend, rejoinAdvice } from '../../protocols/log/view/replica-output.js';
+import { ownCommand } from '../../system/own-command.js';
 import { drawSeed } from '../../system/seed.js';
 
 /** Options from the command line; undefined if not given. */
@@ -55,12 +56,13 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
   const interruption = watchForInterruption();
   const folders = resolveFolders(options, id);
   const printer = createDelayedPrinter();
+  const start = { ...options, ...folders, id, clientCommand: clientCommandOf(options) };
   let node: StandaloneNode;
   try {
-    node = await startReplica(loaded.cluster, { ...options, id, ...folders }, printer.print);
+    node = await startReplica(loaded.cluster, start, printer.print);
   } catch (error) {
     if (!(error instanceof WorkerFailure)) throw error;
-    return exitWithUsageError(startFailureText(error, folders, id));
+    return exitWithUsageError(startFailureText(error, start));
   }
   const where =
     folders.diskFolder === null ? 'only in memory, and is lost when the replica exits' : `in ${folders.diskFolder}`;
@@ -76,6 +78,12 @@ export async function runReplica(options: ReplicaOptions): Promise<number> {
   if (signal === 'SIGPIPE') return reportInterruption(signal);
   printNotice(`replica ${id} ended by ${signal}`);
   return exitCodes.success;
+}
+
+/** The command that starts a client of this replica's cluster. */
+function clientCommandOf({ config, key, f, app }: ReplicaOptions): string {
+  const given = Object.entries({ config, key, f, app }).filter(([, value]) => value !== undefined);
+  return `${ownCommand} client ${shellQuoted(given.flatMap(([name, value]) => [`--${name}`, String(value)]))}`;
 }
 
 type ReplicaFolders = { readonly diskFolder: string | null; readonly logFolder: string };
@@ -95,13 +103,15 @@ const configurationMismatches: ReadonlySet<DatagramRefusalReason> = new Set([
   'other key',
 ]);
 
+type ReplicaStart = ReplicaOptions & ReplicaFolders & { readonly id: number; readonly clientCommand: string };
+
 function startReplica(
   { logSettings, ports, multiHostSettings }: LoadedCluster,
-  { id, loss = 0, seed, diskFolder, logFolder }: ReplicaOptions & ReplicaFolders & { readonly id: number },
+  { id, loss = 0, seed, diskFolder, logFolder, clientCommand }: ReplicaStart,
   print: (lines: readonly string[]) => void,
 ): Promise<StandaloneNode> {
   const node = nodeId(id);
-  const lines = createReplicaOutput(node);
+  const lines = createReplicaOutput(node, clientCommand);
   const reportedReasons = new Set<DatagramRefusalReason>();
   return startStandaloneNode({
     node,
@@ -157,7 +167,10 @@ function createDelayedPrinter() {
 }
 
 /** Explains why a replica could not start, and what to do. */
-function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder }: ReplicaFolders, id: number): string {
+function startFailureText(
+  { message, diskRefusal }: WorkerFailure,
+  { diskFolder, id, clientCommand }: ReplicaStart,
+): string {
   const elsewhere = 'choose another folder with --storage';
   switch (diskRefusal) {
     case 'damaged': {
@@ -168,7 +181,7 @@ function startFailureText({ message, diskRefusal }: WorkerFailure, { diskFolder 
         'The replica cannot start from this file, because the file may have lost some promises. To recover:\n' +
         `1. Move the file away: ${move}\n` +
         '2. Start the replica again. It will have a new, empty disk\n' +
-        `3. ${rejoinAdvice(id)}`
+        `3. ${rejoinAdvice(id, clientCommand)}`
       );
     }
     case 'other version':

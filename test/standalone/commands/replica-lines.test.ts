@@ -28,8 +28,10 @@ const applied = (number: number, history: number): Effect => ({
   history,
 });
 
+const clientCommand = 'paxos-tui client --config c.txt';
+
 const told = (...steps: readonly (readonly Effect[])[]): string[] => {
-  const lines = createReplicaOutput(nodeId(0));
+  const lines = createReplicaOutput(nodeId(0), clientCommand);
   return steps.flatMap((effects) => lines.formatStep(timer, effects));
 };
 
@@ -82,7 +84,7 @@ describe('membership and leadership', () => {
       configuration: { number: 0, from: slot(0), members: [member], quorums },
     };
     const linesWith = (disk: string): string[] => {
-      const lines = createReplicaOutput(nodeId(0));
+      const lines = createReplicaOutput(nodeId(0), clientCommand);
       lines.formatStep({ ...boot, disk }, []);
       return lines.formatStep(timer, [configured]);
     };
@@ -91,14 +93,14 @@ describe('membership and leadership', () => {
       'this replica learns decisions but cannot vote, ' +
         'because it has a new disk and may have forgotten earlier promises. ' +
         'To vote again, replica 0 must rejoin as a new member. ' +
-        'Start "paxos-tui client" and type "members remove 0 add 0"',
+        'Start "paxos-tui client --config c.txt" and type "members remove 0 add 0"',
     );
   });
 
   test('a joining node prints the members, but does not claim that all of them are running', () => {
     const members = [1, 2].map((id) => ({ node: nodeId(id), seat: nodeId(id), disk: '0'.repeat(16) }));
     const configuration = { number: 0, from: slot(0), members, quorums: { phase1: 2, phase2: 1 } };
-    const lines = createReplicaOutput(nodeId(0));
+    const lines = createReplicaOutput(nodeId(0), clientCommand);
     lines.formatStep({ ...boot, disk: 'f'.repeat(16) }, []);
     const printed = lines.formatStep(timer, [{ type: 'configured', configuration }]);
     expect(printed[0]).toBe('replicas 1 and 2 store the log');
@@ -128,7 +130,7 @@ describe('membership and leadership', () => {
 });
 
 test('a candidate is printed as the leader only after its first heartbeat', () => {
-  const lines = createReplicaOutput(nodeId(0));
+  const lines = createReplicaOutput(nodeId(0), clientCommand);
   const from = (message: Message): Input => ({ type: 'message', from: nodeId(2), message });
   const follow = { type: 'leader-changed', ballot: ballot(3, 2) } as const;
   expect(lines.formatStep(from({ type: 'slot-prepare', ballot: ballot(3, 2), from: slot(0) }), [follow])).toEqual([
@@ -166,7 +168,7 @@ describe('applied slots', () => {
   });
 
   test('slots recovered from disk or installed from a snapshot are summarised in one line', () => {
-    const lines = createReplicaOutput(nodeId(0));
+    const lines = createReplicaOutput(nodeId(0), clientCommand);
     const effects = [decide(0, batch('a')), applied(0, 5), decide(1, batch('b')), applied(1, 6)];
     expect(lines.formatStep(boot, effects)).toEqual([
       'recovered the log from disk, up to slot 1',

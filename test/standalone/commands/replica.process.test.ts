@@ -89,6 +89,18 @@ describe('three replicas', () => {
     }
   });
 
+  test('a replica that has lost its disk advises a command that makes it a voter again', async () => {
+    const member = (id: number) => replica(id, '--storage', 'memory', '--app', 'kv');
+    const all = [0, 1, 2].map(member);
+    await Promise.all(all.map((each) => each.waitFor(/^(?:this replica now leads|the leader is replica)/m)));
+    all[2]?.kill('SIGKILL');
+    await all[2]?.exit;
+    const [, words, line] = await member(2).waitFor(/Start ".*? (client .*)" and type "(.*)"$/m);
+    const client = start([], { shell: `echo ${line} | '${process.execPath}' '${mainPath}' ${words}`, cwd: folder });
+    running.push(client);
+    await client.waitFor(/^members 0, 1, 2 from slot/m);
+  });
+
   test('each prints which replicas it waits for, then the members and the leader', async () => {
     const first = replica(0);
     await first.waitFor(/^waiting for replicas 1 and 2$/m);

@@ -31,7 +31,8 @@ type Line =
  */
 const slotsPerHistoryHash = 2;
 
-export function createReplicaOutput(self: NodeId): ReplicaOutput {
+/** `clientCommand` starts a client of this cluster. */
+export function createReplicaOutput(self: NodeId, clientCommand: string): ReplicaOutput {
   /** Values of decided slots that cannot be executed yet, since a lower slot is missing. */
   const decided = new Map<Slot, string>();
   let waitedFor = '';
@@ -120,7 +121,11 @@ export function createReplicaOutput(self: NodeId): ReplicaOutput {
       const isStart = input.type === 'boot';
       if (isStart) disk = input.disk ?? null;
       const told = mergeNoOpLines(effects.flatMap((effect) => linesOf(effect, input)));
-      const lines = [...newLeaderLines(input).map(news), ...told, ...nonVoterLines(effects, self, disk).map(news)];
+      const lines = [
+        ...newLeaderLines(input).map(news),
+        ...told,
+        ...nonVoterLines(effects, { self, disk, clientCommand }).map(news),
+      ];
       return isStart ? summarizeRecovery(effects, lines) : lines.map(lineText);
     },
   };
@@ -139,11 +144,20 @@ function membersLine({ number, from, members }: MemberConfiguration, isTold: boo
 }
 
 /** Explains why this replica does not vote: it is not a member, or it has a new disk and may have lost promises. */
-function nonVoterLines(effects: readonly Effect[], self: NodeId, disk: string | null): string[] {
+function nonVoterLines(
+  effects: readonly Effect[],
+  {
+    self,
+    disk,
+    clientCommand,
+  }: { readonly self: NodeId; readonly disk: string | null; readonly clientCommand: string },
+): string[] {
   const last = effects.findLast((effect) => effect.type === 'configured');
   if (last === undefined || disk === null || memberOf(last.configuration, self, disk) !== null) return [];
   const isKnown = last.configuration.members.some(({ node }) => node === self);
-  const advice = isKnown ? rejoinAdvice(self) : `To add it, start "paxos-tui client" and type "members add ${self}"`;
+  const advice = isKnown
+    ? rejoinAdvice(self, clientCommand)
+    : `To add it, start "${clientCommand}" and type "members add ${self}"`;
   const why = isKnown
     ? 'it has a new disk and may have forgotten earlier promises'
     : 'it is not a member of the cluster';
@@ -205,6 +219,6 @@ const replicaNames = (nodes: readonly NodeId[]): string =>
   `${nodes.length === 1 ? 'replica' : 'replicas'} ${formatList(nodes.toSorted((a, b) => a - b).map(String))}`;
 
 /** Explains how a member with a new disk becomes a voter again. */
-export const rejoinAdvice = (id: number): string =>
+export const rejoinAdvice = (id: number, clientCommand: string): string =>
   `To vote again, replica ${id} must rejoin as a new member. ` +
-  `Start "paxos-tui client" and type "members remove ${id} add ${id}"`;
+  `Start "${clientCommand}" and type "members remove ${id} add ${id}"`;
