@@ -168,6 +168,12 @@ describe('commands', () => {
     expect(parse('stop a3', run)).toMatchObject({ commands: [{ request: { type: 'stop', node: 3 } }] });
   });
 
+  test('an event beyond what has been read of a recording is not called missing', () => {
+    const reasonAt = (share: number) => parse('event 999999', run, { kind: 'recorded', readShare: () => share });
+    expect(reasonAt(0.5)).toEqual({ ok: false, reason: 'Event 999999 is not read yet. Try again in a moment.' });
+    expect(reasonAt(1)).toEqual({ ok: false, reason: expect.stringContaining('There is no event 999999') });
+  });
+
   test.each([
     ['event x', 'Type an event number after "event", as in "event 120".'],
     ['event 999999', /^There is no event 999999 to go to: choose an event from 1 to \d+\.$/],

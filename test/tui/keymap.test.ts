@@ -220,3 +220,9 @@ describe('the help', () => {
     expect(helpLines('')[0]?.text).not.toBe('Words of Paxos');
   });
 });
+
+test.each(['O', 'o', 'X', ',', 'Tab'])('a search of the help for the key %s lists that key first, and once', (key) => {
+  const lines = helpLines(key);
+  expect(lines[1]?.keyNames).toContain(key);
+  expect(lines.filter(({ keyNames }) => keyNames?.includes(key))).toHaveLength(1);
+});

@@ -17,6 +17,10 @@ test('three keys that arrive as one input are three keys', () => {
   expect(names('jjX')).toEqual(['j', 'j', 'X']);
 });
 
+test('Shift with a special key in rxvt swallows no letter, and a report with "$" types none', () => {
+  expect(names('ab\u001b[8$cd\u001b[23$e\u001b[?2026;2$y')).toEqual(['a', 'b', 'end', 'c', 'd', 'e']);
+});
+
 test('control characters within fast typing are recognised', () => {
   expect(names('9\u007f8 \r\t\u0013')).toEqual(['9', 'backspace', '8', 'space', 'enter', 'tab', 'ctrl-s']);
 });
@@ -30,6 +34,7 @@ test.each([
   ['\u001b[D', 'left'],
   ['\u001b[H', 'home'],
   ['\u001b[1~', 'home'],
+  ['\u001b[8$', 'end'],
   ['\u001b[F', 'end'],
   ['\u001bOF', 'end'],
   ['\u001b[4~', 'end'],

@@ -427,3 +427,12 @@ test.each(['p\u0015"a   b"', ':propose Amy value="a   b"'])(
     expect(hand.commands).toEqual(commands);
   },
 );
+
+test('what is typed after p for a node that is down makes no move', () => {
+  const hand = new Hand(playgroundOf(fiveFriends)).press('X');
+  const { commands } = hand;
+  expect(hand.press('pr X n').rows().join('\n')).toContain('is down. Press r');
+  expect(hand.press('\r').store.state.overlay).toBeNull();
+  expect(hand.notice).toContain('is down. Press r');
+  expect(hand.commands).toEqual(commands);
+});

@@ -372,7 +372,7 @@ describe('leaving', () => {
 });
 
 describe('a run that cannot be controlled', () => {
-  const controls = ['X', 'x', 'z', 'r', 'R', 'l', 'L', 'p', 'd', '+', '-', 'K', 'u'];
+  const controls = ['X', 'x', 'z', 'r', 'R', 'd', '+', '-', 'K', 'u'];
 
   test.each(controls)('%s on a recording says why it does nothing', (key) => {
     const { state, commands } = press(run, { ...facts, kind: 'recorded' }, key);
@@ -386,14 +386,6 @@ describe('a run that cannot be controlled', () => {
     expect(commands).toEqual([]);
     expect(state.notice?.text).toContain('can watch this run but not change it');
   });
-});
-
-test('p asks the user to start a client if the nodes are started manually', () => {
-  const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
-  const said = press(run, { ...facts, cluster }, 'p').state.notice?.text;
-  expect(said).toBe(
-    'Only a client can submit a value, and no client has started yet. Start a client in another terminal.',
-  );
 });
 
 describe('the home screen', () => {

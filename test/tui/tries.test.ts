@@ -174,6 +174,7 @@ describe('the row follows its user', () => {
     ['run3', 'obey; key H', 'Try 2/6 First kill a1 (X)'],
     ['run3', 'obey 2; key H; wait; obey', 'Try 5/6 Drop the accept to a1'],
     ['run3', 'key Z', 'Try 1/6 First go on (Z).'],
+    ['run3', 'key - - -', 'Try 1/6 First end STEP BY STEP: run on (+), or pause (Z).'],
     ['run3', 'resume a2 (z)', 'Try 1/6 First resume a2 (z)'],
     ['run3', 'obey 3; key Z', 'Try 4/6 Propose (p), and step (Right) until'],
     ['replicas', 'obey 4; key b', 'Try 5/8 First stop the load (b).'],

@@ -76,11 +76,10 @@ export async function openRun(
     secondRow: () => stripVTControlCharacters(headerRows(store.state, store.facts, 2)[1] ?? ''),
     /** The row, once its tick has passed. */
     row(): string {
-      const { label, text } = tryLineOf(
-        store.state.tries ?? expect.fail('no line'),
-        Infinity,
-        store.state.atEvent !== null,
-      );
+      const { label, text } = tryLineOf(store.state.tries ?? expect.fail('no line'), {
+        ...store.state,
+        nowMs: Infinity,
+      });
       return `${label} ${text}`;
     },
     async wait(ms = 40_000): Promise<void> {

@@ -3,6 +3,7 @@ import type { Playground } from '../../schema/playground.js';
 import { openAtViolation } from '../state/guide.js';
 import { type HomeTarget, isSameTarget } from '../state/menu.js';
 import { newQuiz, withNextQuestion } from '../state/quiz.js';
+import { isReading } from '../state/facts.js';
 import { openInput, type State, transitionTo } from '../state/state.js';
 import type { Store } from '../store.js';
 import type { InitialContent, OpenRunResult } from './content.js';
@@ -150,8 +151,7 @@ function showEvidenceOnceRead(context: CommandContext): void {
   const { store, run } = context;
   const timer = setInterval(() => {
     if (context.run !== run) return clearInterval(timer);
-    const { readShare, pendingRecordCount, endReason } = store.facts;
-    if ((readShare?.() ?? 1) < 1 || pendingRecordCount > 0 || endReason === null) return;
+    if (isReading(store.facts) || store.facts.endReason === null) return;
     clearInterval(timer);
     store.dispatch({
       type: 'key',

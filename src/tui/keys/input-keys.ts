@@ -25,6 +25,7 @@ import {
   type Transition,
   transitionTo,
   withFocusedListSettings,
+  withFooterNotice,
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
 import { chosenEntry, isSearching, moveChosenEntry } from '../state/menu.js';
@@ -115,10 +116,18 @@ function recallInput(direction: Direction): KeyEffect {
   };
 }
 
-/** Handles Enter in the input line. A text that cannot be parsed stays in the line, and the reason is shown. */
+/**
+ * Handles Enter in the input line. A text that cannot be parsed stays in the line, and the reason is shown. A line that
+ * cannot be used closes, and only its history keeps the text.
+ */
 function submitInput(state: State, facts: RunFacts): Transition {
   const { overlay, playView } = state;
   if (overlay?.type !== 'input') return transitionTo(state);
+  const refusal = overlay.whyUnavailable?.(state, facts) ?? null;
+  if (refusal !== null) {
+    const closed = { ...state, inputHistory: addToInputHistory(state, overlay), overlay: overlay.pageBehind };
+    return transitionTo(withFooterNotice(closed, refusal, 'warning'));
+  }
   const parsed =
     playView === null || facts.playState === null
       ? inputForms[overlay.purpose].parse(overlay.text, state, facts)

@@ -320,6 +320,7 @@ export const playKeys: readonly KeySection[] = [
         hint: 'propose',
         label: 'make the selected node propose a value',
         effect: plays(askForValue),
+        opensPrompt: true,
         whyUnavailable: mayProposePlayValue,
       },
       {

@@ -3,7 +3,7 @@ import { requestRejected } from '../../schema/session.js';
 import { isSearchedInPart, searchedEventsMax, searchMoment } from '../../timeline/moment-search.js';
 import { momentExamplesOf } from '../../views/diagram/moments.js';
 import { eventAtTypedTime } from '../state/clock.js';
-import type { RunFacts } from '../state/facts.js';
+import { isReading, type RunFacts } from '../state/facts.js';
 import { leaveEvidence, stepGuide } from '../state/guide.js';
 import type { Direction } from '../state/list-window.js';
 import {
@@ -19,6 +19,7 @@ import {
   type Transition,
   transitionTo,
   withFooterNotice,
+  withPromptFields,
 } from '../state/state.js';
 import { isInPast, lookBackRank, rankOf, timeRank, viewerRank } from './footer-keys.js';
 import { asKey, type CommandRow } from './command-row.js';
@@ -276,29 +277,25 @@ export function returnToPresent(state: State): Transition {
   return transitionTo(withShownEvent({ ...state, guide: atEnd }, null));
 }
 
-/**
- * Makes a key whose prompt changes the run return to the present first. If the key were refused, the text that the user
- * goes on to type would act as keys.
- */
+/** Makes a key whose prompt changes the run return to the present first, if the run can be changed there. */
 export function promptInPresent(
   open: KeyEffect,
   permission: Permission,
-): Required<Pick<KeyRow, 'effect' | 'whyUnavailable' | 'currentHint'>> {
+): Required<Pick<KeyRow, 'effect' | 'whyUnavailable' | 'currentHint' | 'opensPrompt'>> {
   // The steps of `--steps` can be changed at the one on the screen.
-  const mustReturn = (state: State): boolean => state.atEvent !== null && !isOnSteps(state);
+  const showsPast = (state: State): boolean => state.atEvent !== null && !isOnSteps(state);
+  // The past does not tell which nodes run now. The open prompt asks again.
+  const whyUnavailable: Permission = (state, facts) =>
+    showsPast(state) ? mayControl(state, { ...facts, viewedEvent: null }) : permission(state, facts);
   return {
-    currentHint: (state) => (mustReturn(state) ? '' : null),
+    opensPrompt: true,
+    currentHint: (state) => (showsPast(state) ? '' : null),
     effect(state, facts) {
-      if (!mustReturn(state)) return open(state, facts);
-      const opened = open(returnToPresent(state.evidence === null ? state : leaveEvidence(state)).state, facts);
-      const { overlay } = opened.state;
-      return overlay?.type === 'input'
-        ? { ...opened, state: { ...opened.state, overlay: { ...overlay, hasLeftPast: true } } }
-        : opened;
+      if (!showsPast(state) || whyUnavailable(state, facts) !== null) return open(state, facts);
+      const present = returnToPresent(state.evidence === null ? state : leaveEvidence(state)).state;
+      return withPromptFields(open(present, facts), { hasLeftPast: true });
     },
-    // The past does not tell which nodes run now. That is checked when the line is entered.
-    whyUnavailable: (state, facts) =>
-      mustReturn(state) ? mayControl(state, { ...facts, viewedEvent: null }) : permission(state, facts),
+    whyUnavailable,
   };
 }
 
@@ -461,9 +458,12 @@ function parseSteps(verb: 'step' | 'back', text: string): ParsedCommand {
   return parsedEffect(stepEvents(verb === 'step' ? count : -count));
 }
 
-function parseEvent(text: string, { events }: RunFacts): ParsedCommand {
+function parseEvent(text: string, facts: RunFacts): ParsedCommand {
+  const { events } = facts;
   const event = /^\d{1,9}$/.test(text) ? Number(text) : null;
   if (event === null) return requestRejected('Type an event number after "event", as in "event 120".');
+  if (event > events.total && (events.total === 0 || (facts.kind === 'recorded' && isReading(facts))))
+    return requestRejected(`Event ${event} is not read yet. Try again in a moment.`);
   if (event < events.first || event > events.total) {
     return requestRejected(
       `There is no event ${event} to go to: choose an event from ${events.first} to ${events.total}.`,

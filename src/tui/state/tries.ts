@@ -178,11 +178,18 @@ export const skipTry = (tries: Tries, cluster: ClusterView): Tries =>
 /** The line for the screen. */
 export function tryLineOf(
   { things, index, isMissed, text, tickedText, tickedUntilMs }: Tries,
-  nowMs: number,
-  isPastShown = false,
+  {
+    nowMs,
+    atEvent,
+    isStepByStep,
+  }: { readonly nowMs: number; readonly atEvent: number | null; readonly isStepByStep: boolean },
 ): { readonly label: string; readonly text: string; readonly isTicked: boolean } {
   const label = `Try ${index + 1}/${things.length}`;
-  if (isPastShown && index < things.length) return { label, text: 'First return to the present (E).', isTicked: false };
+  if (atEvent !== null && index < things.length)
+    return { label, text: 'First return to the present (E).', isTicked: false };
+  // The lines take the cluster for paused, where Z would go on.
+  if (isStepByStep && index < things.length && nowMs >= tickedUntilMs)
+    return { label, text: 'First end STEP BY STEP: run on (+), or pause (Z).', isTicked: false };
   if (isMissed) return { label: 'Missed', text, isTicked: false };
   if (nowMs < tickedUntilMs) return { label: `  ✓ ${index}/${things.length}`, text: tickedText, isTicked: true };
   if (index === things.length)

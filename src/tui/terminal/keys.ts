@@ -60,17 +60,18 @@ const ctrlC = '\u0003';
 
 /**
  * Matches a complete escape sequence. The alternatives are, in order: a legacy mouse report (ESC [ M and three bytes),
- * a Linux console function key, CSI, SS3, a control string (OSC, DCS, APC), and Alt with a character.
+ * a Linux console function key, Shift with a special key in rxvt (ESC [ 8 $), CSI, SS3, a control string (OSC, DCS,
+ * APC), and Alt with a character.
  */
 const escapeSequencePattern =
-  /^\u001b(?:\[M[\s\S]{3}|\[\[[^\u001b]|\[(?!M)[0-?]*[ -/]*[@-Z\\-~]|O[\d;]*[A-Za-z~]|[\]P_][^\u0007\u001b]*(?:\u0007|\u001b\\)|[^[O\]P_\u001b])/u;
+  /^\u001b(?:\[M[\s\S]{3}|\[\[[^\u001b]|\[\d+\$|\[(?!M)[0-?]*[ -/]*[@-Z\\-~]|O[\d;]*[A-Za-z~]|[\]P_][^\u0007\u001b]*(?:\u0007|\u001b\\)|[^[O\]P_\u001b])/u;
 /** Matches Alt with a special key in PuTTY and rxvt: an ESC, and then the sequence of the key. */
-const altSequencePattern = /^\u001b\u001b[[O](\d{0,2})([A-DFH~])/;
+const altSequencePattern = /^\u001b\u001b[[O](\d{0,2})([A-DFH~$])/;
 /** Matches the beginning of an escape sequence that may still be completed. */
 const partialSequencePattern = /^\u001b(?:\[M[\s\S]{0,2}|\[\[?|\[[0-?]*[ -/]*|O[\d;]*|[\]P_][^\u0007\u001b]*\u001b?)?$/;
 
 /** Matches what follows ESC in a special key, a mouse report, a paste marker or an answer of the terminal. */
-const lateSequencePattern = /^(?:\[\d*[A-DFHMZ~]|\[[<?]?\d+;|\[\[[A-E]|O[A-DFHMP-S]|\]\d+;)/;
+const lateSequencePattern = /^(?:\[\d*[A-DFHMZ~$]|\[[<?]?\d+;|\[\[[A-E]|O[A-DFHMP-S]|\]\d+;)/;
 /** Matches what may still become such a sequence. */
 const lateBeginningPattern = /^(?:\[[<?]?\d*|O|\]\d*)$/;
 
@@ -218,12 +219,12 @@ const wordKeys: readonly string[] = ['left', 'right', 'delete'];
 function parseEscapeSequence(whole: string): readonly KeyPress[] {
   if (whole.startsWith('\u001b[<')) return parseMouse(whole);
   if (whole.startsWith('\u001b[M')) return parseLegacyMouse(whole);
+  if (whole === '\u001bOM') return keyPress('enter');
   const [, character = '', ...others] = whole;
   if (others.length === 0)
     return parseCharacter(character).flatMap((press) => (press.type === 'key' ? keyPress(`alt-${press.name}`) : []));
-  const [, number = '', modifier = '1', final = ''] = /^\u001b[[O](\d*)(?:;(\d+))?([A-Z~])$/.exec(whole) ?? [];
-  const name =
-    final === '~' ? keyByNumber[number] : final === 'M' && whole === '\u001bOM' ? 'enter' : keyByFinalLetter[final];
+  const [, number = '', modifier = '1', final = ''] = /^\u001b[[O](\d*)(?:;(\d+))?([A-Z~$])$/.exec(whole) ?? [];
+  const name = final === '~' || final === '$' ? keyByNumber[number] : keyByFinalLetter[final];
   if (name === undefined) return [];
   // The modifier is 1 plus these bits: Shift 1, Alt 2, Ctrl 4, Meta 8.
   const isForWord = wordKeys.includes(name) && ((Number(modifier) - 1) & 0b1110) !== 0;

@@ -1,0 +1,78 @@
+/** Text that is meant for a prompt never acts as keys, even if the prompt cannot be used. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/paxos/ballot.js';
+import { reduce } from '../../src/tui/reduce.js';
+import type { RunFacts } from '../../src/tui/state/facts.js';
+import type { State } from '../../src/tui/state/state.js';
+import { factsOf, feedAt, feedOf, footerRows, press, stateAt } from './scene.js';
+import { openDashboard } from './simulated-dashboard.js';
+
+let facts: RunFacts;
+const run = stateAt(80, 24, { selected: nodeId(3) });
+const footer = (state: State, known: RunFacts): string => footerRows(state, known).join(' ').replace(/\s+/g, ' ');
+
+beforeAll(async () => {
+  facts = factsOf(await feedAt('run2', 12_000));
+});
+
+function expectRefusal(from: State, known: RunFacts, key: string, reason: string): void {
+  const typed = press(from, known, key, ...'put X 1');
+  expect(typed.commands).toEqual([]);
+  expect(typed.state).toMatchObject({ atEvent: from.atEvent, overlay: { type: 'input', text: 'put X 1' } });
+  expect(footer(typed.state, known)).toContain(reason);
+  const { state, commands } = press(typed.state, known, 'enter');
+  expect(commands).toEqual([]);
+  expect(state).toMatchObject({ overlay: null, notice: { text: expect.stringContaining(reason) } });
+}
+
+describe.each(['p', 'l', 'L'])('the prompt of %s opens, shows the reason, and refuses', (key) => {
+  test.each<[string, Partial<State>, Partial<RunFacts>, string]>([
+    ['in a recording', {}, { kind: 'recorded' }, 'This is a recording'],
+    [
+      'in the past of a recording, which it does not leave',
+      { atEvent: 5 },
+      { kind: 'recorded' },
+      'This is a recording',
+    ],
+    ['with the view token', {}, { mayControl: false }, 'can watch this run but not change it'],
+    ['after the run', {}, { endReason: 'closed' }, 'The run is over.'],
+  ])('%s', (_name, state, change, reason) => expectRefusal({ ...run, ...state }, { ...facts, ...change }, key, reason));
+
+  test('while the run starts', () => {
+    expectRefusal({ ...run, screen: 'opening', selected: null }, factsOf(feedOf([])), key, 'still starting');
+  });
+});
+
+test('p asks the user to start a client if the nodes are started manually', () => {
+  const cluster = { ...facts.cluster, nodes: new Map(), isManuallyStarted: true };
+  expectRefusal(run, { ...facts, cluster }, 'p', 'no client has started yet. Start a client in another terminal.');
+});
+
+test('l is refused without a selected node', () => {
+  expectRefusal({ ...run, selected: null }, facts, 'l', 'No node is selected.');
+});
+
+test('a prompt that was opened while the run started stays open, and works once it has started', () => {
+  const early = press({ ...run, screen: 'opening' }, facts, 'L', '2').state;
+  const { state } = reduce(early, { type: 'opened' }, facts);
+  expect(footer(state, facts)).not.toContain('still starting');
+  expect(press(state, facts, '0', 'enter').commands).toMatchObject([{ type: 'request' }]);
+});
+
+test('a value that was refused can be recalled once a client runs again', async () => {
+  const { store, type, pass, records } = await openDashboard('run3');
+  await pass(10_000);
+  await type(':', ...'kill clients', 'enter');
+  const kills = () => records.filter((each) => each.kind === 'process' && each.event.type === 'exited').length;
+  await pass(1_000);
+  const before = kills();
+  await type('p', ...'put X 1', 'enter');
+  expect(store.state.notice?.text).toContain('no client is running');
+  await pass(1_000);
+  expect(kills()).toBe(before);
+  await type(':', ...'restart c5', 'enter');
+  await pass(5_000);
+  await type('p', 'up', 'enter');
+  await pass(5_000);
+  expect(store.facts.cluster.typedValue?.value).toBe('put X 1');
+});
