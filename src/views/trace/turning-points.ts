@@ -28,6 +28,8 @@ export type ChosenValue = {
   readonly voters: readonly NodeId[];
   /** Set if a single-decree run had opened a second decree by then. */
   readonly isOneOfSeveral?: true;
+  /** Set if a broken node of single decrees had decided the value before it was chosen. */
+  readonly isDecidedEarly?: true;
 };
 
 export type ClusterChange = ChosenValue | { readonly type: 'leads'; readonly node: NodeId };
@@ -91,6 +93,8 @@ export class TurningPointFold implements TurningPoints {
   private readonly disks = new Map<NodeId, string>();
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
+  /** The `decisionKey` of each value that a node of single decrees has decided without a quorum of votes. */
+  private readonly earlyDecisions = new Set<string>();
 
   constructor(private readonly turningPointsMax: number) {}
 
@@ -142,6 +146,7 @@ export class TurningPointFold implements TurningPoints {
 
   #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
     if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(node, event, atMs);
+    else if (event.type === 'learned') this.#foldDecision(event.decree, event.proposal);
     else if (event.type === 'configured') this.#configure(event.configuration);
     else if (event.type === 'became-leader' && this.leader !== node) {
       this.leader = node;
@@ -152,8 +157,17 @@ export class TurningPointFold implements TurningPoints {
   #foldDecreeVote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, atMs: number): void {
     const voters = this.#vote(node, decree, proposal, this.quorum);
     if (voters === null) return;
-    const chosen: ChosenValue = { type: 'chosen', decree, count: 1, proposal, voters };
-    this.#add(this.hasSeveralDecrees ? { ...chosen, isOneOfSeveral: true } : chosen, atMs);
+    let chosen: ChosenValue = { type: 'chosen', decree, count: 1, proposal, voters };
+    if (this.hasSeveralDecrees) chosen = { ...chosen, isOneOfSeveral: true };
+    if (this.earlyDecisions.delete(decisionKey(decree, proposal))) chosen = { ...chosen, isDecidedEarly: true };
+    this.#add(chosen, atMs);
+  }
+
+  #foldDecision(decree: Decree, proposal: Proposal): void {
+    const votes = this.votes.get(decree) ?? [];
+    const isOfSlot = this.configurations.length > 0;
+    if (isOfSlot || votes === 'chosen' || hasQuorum(votes, proposal, this.quorum)) return;
+    keepNewest(this.earlyDecisions.add(decisionKey(decree, proposal)), trackedDecreesMax);
   }
 
   #foldSlotVotes(node: NodeId, event: StepEvent & { type: 'accepted' }, atMs: number): void {
@@ -186,7 +200,7 @@ export class TurningPointFold implements TurningPoints {
   #vote(node: NodeId, decree: Decree, proposal: Proposal, quorum: number): readonly NodeId[] | null {
     const known = this.votes.get(decree) ?? [];
     if (known === 'chosen') return null;
-    if (known.some((each) => each.voters.length >= quorum && each.proposal.value === proposal.value)) return null;
+    if (hasQuorum(known, proposal, quorum)) return null;
     const votes = withVote(known, node, proposal);
     keepNewest(this.votes.set(decree, votes), trackedDecreesMax);
     const voters = votersAmong(votes, proposal);
@@ -211,6 +225,12 @@ export class TurningPointFold implements TurningPoints {
     this.dropped += count;
   }
 }
+
+/** Whether the proposal's value has a quorum in any ballot. */
+const hasQuorum = (votes: readonly ProposalVotes[], { value }: Proposal, quorum: number): boolean =>
+  votes.some(({ voters, proposal }) => voters.length >= quorum && proposal.value === value);
+
+const decisionKey = (decree: Decree, { value }: Proposal): string => `${decree} ${value}`;
 
 const charactersOf = (points: readonly TurningPoint[]): number =>
   points.reduce((sum, { change }) => sum + (change.type === 'chosen' ? change.proposal.value.length : 0), 0);

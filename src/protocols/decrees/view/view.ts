@@ -33,10 +33,11 @@ export const decreesView: ProtocolView = {
 };
 
 function chosenDecreeText(
-  { decree, proposal, voters, isOneOfSeveral }: ChosenValue,
+  { decree, proposal, voters, isOneOfSeveral, isDecidedEarly }: ChosenValue,
   diagramNames: DiagramNames,
 ): string {
   const how = `${voterNames(voters, diagramNames)} accepted it in ballot ${diagramNames.ballotText(proposal.ballot)}`;
   const where = isOneOfSeveral ? ` in decree ${decree}` : '';
-  return `${valueWords(proposal.value)} is CHOSEN${where}: ${how}. No node knows this yet`;
+  const unknown = isDecidedEarly ? '' : '. No node knows this yet';
+  return `${valueWords(proposal.value)} is CHOSEN${where}: ${how}${unknown}`;
 }
