@@ -36,7 +36,8 @@ export class StepJudge {
 
   /**
    * Compares a decision with the votes of `heard`, whose answers in its ballot have reached the node. `voters` leaves
-   * out those that voted for another value. `shortage` goes by the node's own list of members.
+   * out those that voted for another value. `shortage` counts them by the node's own list of members. It is null
+   * if the votes that were cast are a quorum.
    */
   judgeCount(
     node: NodeId,
@@ -53,7 +54,8 @@ export class StepJudge {
     const configuration = this.#inboxOf(node).configurations.findLast(({ from }) => from <= decree);
     // Without the proposal, the trace may have missed votes too.
     const isKnown = configuration !== undefined && inBallot.length > 0;
-    return { voters, shortage: isKnown ? voteShortage([...cast, ...voters], configuration) : null };
+    if (!isKnown || voteShortage([...cast, ...voters], configuration) === null) return { voters, shortage: null };
+    return { voters, shortage: voteShortage(voters, configuration) };
   }
 
   /** The highest vote that the leader's promises have reported for the slot, if it proposes another value there. */
