@@ -56,7 +56,8 @@ function lossesIn(records: readonly TraceRecord[]) {
   return { losses, resendEvents };
 }
 
-const lossPattern = /^(\w+)'s .* to (.+?) is (?:lost|dropped)(?:, and (\d+) more like it (?:at|until) [\d:.]+)?$/s;
+const lossPattern =
+  /^(\w+)'s .* to (.+?) is (?:lost|dropped)(?:, and (\d+) more (?:like it|loss|losses) (?:at|until) [\d:.]+)?$/s;
 
 /** How many losses a reader counts for each sender. */
 function countsIn(texts: readonly string[]): Map<string, number> {

@@ -86,7 +86,7 @@ describe('lost messages', () => {
     expect(merged.filter(({ text }) => text.includes('more like it'))).not.toEqual([]);
     for (const line of merged) {
       const [, receivers = '', until] =
-        / to ([^"]+) is lost(?:, and \d+ more like it \w+ (.+))?$/.exec(line.text) ?? [];
+        / to ([^"]+) is lost(?:, and \d+ more (?:like it|loss|losses) \w+ (.+))?$/.exec(line.text) ?? [];
       const group = all.filter((each) => each.group === line.group);
       const ofSending = group.filter((each) => keyOf(each).step === keyOf(line).step);
       const last = group.findLast((each) => !ofSending.includes(each));
@@ -128,7 +128,7 @@ describe('lost messages', () => {
     const log = readLog(await run(lose({ to: r2, types: ['slot-accept'] }), ...writes(20)));
     await log.press('2');
     expect(textsOf(log, 'is lost')).toHaveLength(5);
-    expect(textsOf(log, 'is lost').at(-1)).toMatch(/"put k4 v" to r2 is lost, and \d+ more like it until [\d:.]+$/);
+    expect(textsOf(log, 'is lost').at(-1)).toMatch(/"put k4 v" to r2 is lost, and \d+ more losses until [\d:.]+$/);
     await log.press('/', ...'s accept of "put k9', 'enter');
     expect(log.store.panes.eventLog.chosen?.text).toBe(`r0's accept of "put k9 v" to r2 is lost`);
   });

@@ -6,7 +6,7 @@ import { keepNewest } from '../../collections/update.js';
 import { formatExactClock, formatList, formatThousands } from '../words/words.js';
 import { type EventLogLine, textWith } from './sentence.js';
 
-/** One kind of message from one sender gets this many groups in `periodMs`. The last one takes all further messages. */
+/** One kind of message gets this many groups in `periodMs`. The last one takes all further messages as overflow. */
 const groupsPerPeriodMax = 5;
 /** After this many groups of all kinds in `periodMs`, the run is under load, and each kind gets only one. */
 const busyGroupsMin = 40;
@@ -20,7 +20,7 @@ export const blockOf = (event: number): number => Math.floor(event / blockEvents
 type Period = { readonly sinceMs: number; readonly groupCount: number; readonly newestGroup: number };
 
 export type Repeat = {
-  /** The sender and the type of the message. */
+  /** The sender, the receiver and the type of the message. */
   readonly kind: string;
   /** Names the message and its receiver. */
   readonly copy: string;
@@ -28,6 +28,8 @@ export type Repeat = {
   readonly sending: string;
   readonly runningMs: number;
 };
+
+type Placement = { readonly group: number; readonly isOverflow: boolean };
 
 export class RepeatGroups {
   #nextGroup = 0;
@@ -51,23 +53,24 @@ export class RepeatGroups {
   }
 
   /** The receivers of one sending share a group. Each stays in it while the message repeats within `gapMaxMs`. */
-  groupOf({ kind, copy, sending, runningMs: atMs }: Repeat, gapMaxMs: number): number {
+  groupOf({ kind, copy, sending, runningMs: atMs }: Repeat, gapMaxMs: number): Placement {
     const earlier = this.#messages.get(copy);
     const known = earlier !== undefined && atMs - earlier.atMs <= gapMaxMs ? earlier : this.#messages.get(sending);
     if (known !== undefined) {
       this.#remember(copy, known.group, atMs);
-      return known.group;
+      return { group: known.group, isOverflow: false };
     }
     const period = unlessOver(this.#periods.get(kind), atMs);
     const ofAll = unlessOver(this.#periodOfAll, atMs);
     const isBusy = ofAll !== undefined && ofAll.groupCount >= busyGroupsMin;
-    if (period !== undefined && (isBusy || period.groupCount === groupsPerPeriodMax)) return period.newestGroup;
+    if (period !== undefined && (isBusy || period.groupCount === groupsPerPeriodMax))
+      return { group: period.newestGroup, isOverflow: true };
     const group = this.#nextGroup++;
     this.#periodOfAll = withGroup(ofAll, group, atMs);
     keepNewest(this.#periods.set(kind, withGroup(period, group, atMs)), rememberedMax);
     this.#remember(sending, group, atMs);
     this.#remember(copy, group, atMs);
-    return group;
+    return { group, isOverflow: false };
   }
 
   #remember(name: string, group: number, atMs: number): void {
@@ -92,7 +95,8 @@ type Merged = {
   laterCount: number;
   /** The running time of the last line that is counted. */
   untilMs: number;
-  hasOtherTexts: boolean;
+  /** Whether a counted line says more than that the first one has happened again. */
+  hasUnlike: boolean;
 };
 
 /**
@@ -115,19 +119,20 @@ export class MergedLines {
       if (key !== undefined) {
         const index = this.items.length;
         const receivers = new Map([[line.node, label]]);
-        this.#groups.set(key, { index, first: line, receivers, laterCount: 0, untilMs: 0, hasOtherTexts: false });
+        this.#groups.set(key, { index, first: line, receivers, laterCount: 0, untilMs: 0, hasUnlike: false });
       }
       this.items.push(line);
       return line;
     }
     const { index, first, receivers } = group;
-    const isAlike = textTo(line, '') === textTo(first, '');
-    if (isAlike && line.receiver?.sending === first.receiver?.sending && !receivers.has(line.node))
+    const isSameText = textTo(line, '') === textTo(first, '');
+    if (isSameText && line.receiver?.sending === first.receiver?.sending && !receivers.has(line.node))
       receivers.set(line.node, label);
     else {
       group.laterCount++;
       group.untilMs = Math.max(group.untilMs, line.runningMs ?? line.atMs);
-      group.hasOtherTexts ||= !isAlike;
+      // Two messages can have the same words, as in "accept of 12 commands".
+      group.hasUnlike ||= !isSameText || !receivers.has(line.node) || line.isOverflow === true;
     }
     this.items[index] = { ...first, text: mergedText(group) };
     return this.items[index];
@@ -142,18 +147,23 @@ const textTo = ({ text, receiver }: EventLogLine, receivers: string): string =>
 
 export const timesText = (count: number): string => (count === 2 ? 'twice' : `${formatThousands(count)} times`);
 
-/** As in "r0's accept of 5 to r1 and r2 is lost, and 3 more like it until 0:21.500". */
+/**
+ * As in "r0's accept of 5 to r1 and r2 is lost, and 3 more like it until 0:21.500". If not all of the three are that
+ * accept to one of those nodes, they are "3 more losses".
+ */
 function mergedText(group: Merged): string {
   const { first, receivers } = group;
   const labels = [...receivers].sort(([one], [other]) => (one ?? 0) - (other ?? 0)).map(([, label]) => label);
   return textWith({ ...first, text: textTo(first, formatList(labels)) }, laterText(group));
 }
 
-function laterText({ first, laterCount, untilMs, hasOtherTexts }: Merged): string {
+function laterText({ first, laterCount, untilMs, hasUnlike }: Merged): string {
   if (laterCount === 0) return '';
   const count = formatThousands(laterCount);
   const time = `${laterCount === 1 ? 'at' : 'until'} ${formatExactClock(untilMs)}`;
+  if (hasUnlike && first.countedAs !== undefined)
+    return `, and ${count} more ${first.countedAs[laterCount === 1 ? 0 : 1]} ${time}`;
   // Behind several receivers, "3 more times" would mean three times for each.
-  if (first.receiver !== undefined || hasOtherTexts) return `, and ${count} more like it ${time}`;
+  if (first.receiver !== undefined) return `, and ${count} more like it ${time}`;
   return `, and ${laterCount === 1 ? 'again' : `${count} more times`} ${time}`;
 }
