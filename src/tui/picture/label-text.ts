@@ -88,7 +88,7 @@ export function labelText(route: Route, room: number, context: Context): LabelTe
 /** What may follow the verb, the longest first. A slot's number has a mark, so that it is not read as a value. */
 function contentsOf({ slots = [], reportsVote = false }: MessageLabel, detail: string): readonly string[] {
   if (detail !== '') return reportsVote ? [`, voted ${detail}`, ` (${detail})`] : [` ${detail}`];
-  if (slots.length === 0) return [''];
+  if (slots.length === 0) return reportsVote ? [', with votes', '+vote'] : [''];
   const long = formatSlots(slots);
   const short = `#${long.slice(long.indexOf(' ') + 1)}`;
   return reportsVote ? [`, voted in ${long}`, ` (${short})`] : [` ${long}`, ` ${short}`];

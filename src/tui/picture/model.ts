@@ -188,7 +188,7 @@ export type MessageLabel = {
   readonly note?: string;
   /** Messages of rival ballots share a label only if the rows run out. */
   readonly ballot?: string;
-  /** The slots that the message is about. They stand in for a `detail` that is empty. */
+  /** The slots that the message is about, or on a shared label those of each sender. They stand in for a `detail` that is empty. */
   readonly slots?: readonly number[];
   /** The number of commands or answers that the message carries, if there are several. */
   readonly count?: number;

@@ -2,9 +2,12 @@
  * Puts messages on the wires. A message leaves on its sender's wire, runs along the network, and has its label on its
  * receiver's wire. Where several arrive, the wire branches into the rows beside the card.
  */
+import { pushAll } from '../../collections/long-lists.js';
+import { haveSameItems } from '../../collections/same-items.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Message } from '../../paxos/message.js';
+import { formatSlots } from '../../views/words/log-words.js';
 import type { Arrangement, Wall, Wire } from './arrange.js';
 import type { MessageLabel, Picture } from './model.js';
 import type { Network, ShownMessage } from './network.js';
@@ -26,7 +29,9 @@ export type Route = {
   readonly hasRowBelow: boolean;
 };
 
-type Convoy = Omit<Route, 'y' | 'hasRowBelow' | 'wire'>;
+/** `parts` has each message's own label. */
+type Convoy = Omit<Route, 'y' | 'hasRowBelow' | 'wire'> & { readonly parts: readonly Part[] };
+type Part = { readonly message: ShownMessage; readonly label: MessageLabel };
 
 /** A message stays in sight for many frames, and a large batch is slow to read. Only a decree's label can change. */
 const labels = new WeakMap<Message, MessageLabel>();
@@ -49,7 +54,8 @@ export function routesOf(
     const label = labels.get(message.message) ?? picture.labelOf(message.message);
     if (!('decree' in message.message)) labels.set(message.message, label);
     const count = message.copies * (label.count ?? 1);
-    convoys.push({ messages: [message], label, count, otherCount: 0, state: message.state, wall });
+    const parts = [{ message, label }];
+    convoys.push({ messages: [message], parts, label, count, otherCount: 0, state: message.state, wall });
     sending.add(from);
   }
   return [...convoysByWire].flatMap(([wire, single]) => {
@@ -83,7 +89,8 @@ function wallBetween(
 
 // What messages must have in common to share a label, from the most to the least.
 const isRepeated = (convoy: Convoy): string => `${convoy.messages[0]?.from} ${hasSameBallot(convoy)}`;
-const readsAlike = (convoy: Convoy): string => `${hasSameBallot(convoy)} ${convoy.label.detail}`;
+const readsAlike = (convoy: Convoy): string =>
+  `${hasSameBallot(convoy)} ${convoy.label.detail || formatSlots(convoy.label.slots ?? [])}`;
 const hasSameBallot = (convoy: Convoy): string => `${hasSameVerb(convoy)} ${convoy.label.ballot}`;
 const hasSameVerb = ({ label }: Convoy): string => `${label.name} ${label.reportsVote === true}`;
 
@@ -132,17 +139,30 @@ const looksByWeight: readonly MessageLabel['look'][] = ['good', 'warn', 'accent'
 const weightOf = ({ label, wall }: Convoy): number =>
   (wall === null ? 100 : 0) + (label.reportsVote === true ? 10 : 0) + looksByWeight.indexOf(label.look);
 
-/** One label for convoys with one verb and one fate. It keeps the words that all have, and lists the slots of each. */
+/** One label for convoys with one verb and one fate. It keeps the words that all have. */
 function joined(convoys: readonly Convoy[]): Convoy {
   const [first] = convoys;
   if (first === undefined) throw new Error('There are no messages to join.');
   if (convoys.length === 1) return first;
   const common = (part: 'detail' | 'note' | 'ballot'): string =>
     convoys.every(({ label }) => label[part] === first.label[part]) ? (first.label[part] ?? '') : '';
-  const slots = convoys.flatMap(({ label }) => label.slots ?? []);
+  const parts = convoys.flatMap((convoy) => convoy.parts);
+  const slots = commonSlots(parts);
   const label = { ...first.label, detail: common('detail'), note: common('note'), ballot: common('ballot'), slots };
   const count = convoys.reduce((sum, each) => sum + each.count, 0);
-  return { ...first, messages: convoys.flatMap(({ messages }) => messages), label, count };
+  return { ...first, messages: convoys.flatMap(({ messages }) => messages), parts, label, count };
+}
+
+/** The slots that go from each sender to each of its receivers. A label names none unless they are the same for all. */
+function commonSlots(parts: readonly Part[]): readonly number[] {
+  const byLink = new Map<string, number[]>();
+  for (const { message, label } of parts)
+    pushAll(
+      getOrAdd(byLink, `${message.from} ${message.to}`, () => []),
+      label.slots ?? [],
+    );
+  const [first = [], ...others] = byLink.values();
+  return others.every((slots) => haveSameItems(slots, first)) ? first : [];
 }
 
 /** The first message whose label stands at this position; null if there is none. */
