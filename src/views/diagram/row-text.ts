@@ -17,7 +17,7 @@ import {
   singleDecreeOf,
 } from '../trace/messages.js';
 import { formatFirstValues, formatList, formatQuantity } from '../words/words.js';
-import type { DiagramRow } from './rows.js';
+import { type DiagramRow, toldLines } from './rows.js';
 import type { ClusterChange } from '../trace/turning-points.js';
 import type { DiagramNames } from './diagram-words.js';
 import { protocolViewOf } from '../../protocols/views.js';
@@ -149,9 +149,8 @@ function rowActions(row: DiagramRow, diagramNames: DiagramNames): readonly Actio
     return [{ text, form: 'clause' }];
   }
   if (turningPoint !== null) return [{ text: turningPointWords(turningPoint, diagramNames), form: 'clause' }];
-  const news = lines.filter(({ level }) => level !== 'debug');
-  const told = news.length > 0 ? news : lines.filter(({ isPlumbing }) => !isPlumbing);
-  const actions = addSentMessages(messages, told.map(actionOfLine), news.length > 0, diagramNames);
+  const isNews = lines.some(({ level }) => level !== 'debug');
+  const actions = addSentMessages(messages, toldLines(lines).map(actionOfLine), isNews, diagramNames);
   return [...(actions.length > 0 ? actions : lines.map(actionOfLine)), ...lostMessageActions(messages, diagramNames)];
 }
 
@@ -220,7 +219,9 @@ function lostMessageActions(messages: readonly MessageView[], { label }: Diagram
     const fate = isRoutineMessage(message) ? undefined : lossWordsByState[state];
     if (fate === undefined) continue;
     const name = 'election' in message ? 'election ' : message.type === 'json' ? '' : `${messageName(message.type)} `;
-    const words = `the ${name}message ${fate}`;
+    // Of several messages to one receiver, the others may have arrived.
+    const isOnly = messages.filter((each) => each.to === to && each.message.type === message.type).length === 1;
+    const words = `${isOnly ? 'the' : 'at least one'} ${name}message ${fate}`;
     const form: Action['form'] = name === '' ? 'sentence' : 'clause';
     getOrAdd(found, words, () => ({ form, names: new Set<string>() })).names.add(label(to));
   }

@@ -193,7 +193,7 @@ export class DiagramRows {
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
-    const text = textWithoutDebugLines(row);
+    const text = toldText(row);
     if (node === undefined || text === '' || !this.#isQuiet(row) || this.pinnedEvents.has(row.event)) return null;
     for (let index = this.rows.length - 1; index >= Math.max(0, this.rows.length - searchedRowsMax); index--) {
       const earlier = this.rows[index];
@@ -202,7 +202,7 @@ export class DiagramRows {
       if (earlier.nodes.includes(node) || earlier.messages.some((message) => hasArrivedAt(message, node, row.atMs))) {
         return null;
       }
-      if (textWithoutDebugLines(earlier) === text && this.#isQuiet(earlier)) return earlier;
+      if (toldText(earlier) === text && this.#isQuiet(earlier)) return earlier;
     }
     return null;
   }
@@ -216,9 +216,16 @@ export class DiagramRows {
 const hasArrivedAt = ({ to, endedAtMs }: MessageView, node: NodeId, atMs: number): boolean =>
   to === node && endedAtMs !== null && endedAtMs <= atMs;
 
-/** Joins the row's event log lines, leaving out those at debug level. */
-const textWithoutDebugLines = ({ lines }: DiagramRow): string =>
-  lines.map(({ level, text }) => (level === 'debug' ? '' : text)).join(' ');
+/** The lines that a row's sentence tells: those above debug level, or else all that are more than a send or a save. */
+export function toldLines(lines: readonly EventLogLine[]): readonly EventLogLine[] {
+  const news = lines.filter(({ level }) => level !== 'debug');
+  return news.length > 0 ? news : lines.filter(({ isPlumbing }) => !isPlumbing);
+}
+
+const toldText = ({ lines }: DiagramRow): string =>
+  toldLines(lines)
+    .map(({ text }) => text)
+    .join(' ');
 
 /**
  * Returns the first event that has certainly lost none of its log lines or messages. Old items are dropped one by one,

@@ -1,4 +1,5 @@
 /** Says in one sentence what the newest step has changed, and why. */
+import { haveSameItems } from '../../collections/same-items.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import { protocolViews } from '../../protocols/views.js';
 import { formatBallotIn, type ShownRun } from '../cluster/node-cells.js';
@@ -6,7 +7,7 @@ import { labelIn } from '../cluster/outcome.js';
 import type { Change, NewsItem } from '../trace/news.js';
 import type { Phrase } from '../words/phrase.js';
 import { formatNodes } from '../words/words.js';
-import { type ChangeOf, nameOf, type Telling } from './plain-news.js';
+import { type ChangeOf, nameOf, sendersOf, type Telling } from './plain-news.js';
 
 /** The changes that the sentence tells of; empty if nothing has happened, or the trace has no steps. */
 export const newestStepOf = ({ cluster }: ShownRun): readonly NewsItem[] =>
@@ -30,7 +31,10 @@ export function newsPhrase(step: readonly NewsItem[], run: ShownRun, namedSlot?:
   const label = (node: NodeId): string => labelIn(run, node);
   const namesOf = (all: readonly NodeId[]): string =>
     all.length > namedMax ? `${all.length} nodes` : formatNodes(all, label);
-  const alike = step.filter((item) => isAlike(item, last, run));
+  const alike = withSameSenders(
+    step.filter((item) => isAlike(item, last, run)),
+    last,
+  );
   const nodes = [...new Set(alike.flatMap(({ node }) => node ?? []))];
   return phraseOf(last.change.type, last.change, {
     run,
@@ -55,6 +59,14 @@ const phraseOf = <Type extends Change['type']>(type: Type, change: ChangeOf<Type
 function isAlike({ change, node }: NewsItem, last: NewsItem, run: ShownRun): boolean {
   if (change.type === 'restarts' && change.forgotten !== null) return node === last.node;
   return subjectOf(change, run) === subjectOf(last.change, run);
+}
+
+/** "r1 and r2 get a command from c3 and c4" says that each gets one from each. So other receivers are left out. */
+function withSameSenders(alike: readonly NewsItem[], last: NewsItem): readonly NewsItem[] {
+  if (last.change.type !== 'receives') return alike;
+  const sendersTo = ({ node }: NewsItem): readonly NodeId[] => sendersOf(alike.filter((item) => item.node === node));
+  const senders = sendersTo(last);
+  return alike.filter((item) => haveSameItems(sendersTo(item), senders));
 }
 
 function subjectOf(change: Change, run: ShownRun): string {

@@ -104,12 +104,12 @@ export function plainChangeOf(effect: Effect, { input }: StepRecord): Change | n
 export const nameOf = (message: Message): string =>
   message.type === 'json' ? hostedMessageParts(message.body).type || 'a message' : messageName(message.type);
 
-export const sendersOf = ({ alike }: Telling): readonly NodeId[] => [
-  ...new Set(alike.flatMap(({ change }) => (change.type === 'receives' ? [change.from] : []))),
+export const sendersOf = (arrivals: readonly NewsItem[]): readonly NodeId[] => [
+  ...new Set(arrivals.flatMap(({ change }) => (change.type === 'receives' ? [change.from] : []))),
 ];
 
 export const receivesText = (message: Message, telling: Telling): string =>
-  `${telling.who('receives', 'receive')} "${nameOf(message)}" from ${telling.namesOf(sendersOf(telling))}`;
+  `${telling.who('receives', 'receive')} "${nameOf(message)}" from ${telling.namesOf(sendersOf(telling.alike))}`;
 
 /** Returns null unless several nodes prepare in the step. */
 export function rivalsPhrase({ step, label }: Telling): Phrase | null {

@@ -28,6 +28,15 @@ export function summaryOf(contents: Contents): Summary {
   return short === whole ? { value } : { value, whole: quotedUnlessNumber(whole), contents };
 }
 
+/** The batches of several slots, as in '"put a 1" and 30 no-ops'. */
+export function batchesPhrase(batches: readonly string[], isBytes: boolean, stage: ValueStage): LogPhrase {
+  const noOpCount = batches.filter((batch) => batch === noOp).length;
+  const commands = staged(summaryOf({ values: batches.join(''), isBytes }), stage);
+  if (noOpCount === 0) return commands;
+  const noOps = named(noOpCount === 1 ? 'a no-op' : formatCount(noOpCount, 'no-op'), stage);
+  return noOpCount === batches.length ? noOps : [...commands, ' and ', ...noOps];
+}
+
 /** A list of this length fills a row of a wide terminal. A narrower pane wraps it, or cuts it. */
 const listLengthMax = 100;
 

@@ -8,6 +8,7 @@ import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
+import { haveSameItems } from '../../collections/same-items.js';
 import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
@@ -17,9 +18,7 @@ import { valueCharactersMax } from './slots.js';
 /** The state of each node. A node without an entry has not started yet, or does not report. */
 export type PresenceByNode = ReadonlyMap<NodeId, 'here' | 'gone' | 'paused'>;
 
-/**
- * Values were chosen in `count` consecutive decrees or slots. `decree`, `proposal` and `voters` describe the first one.
- */
+/** The same `voters` have chosen values in `count` consecutive slots. `decree` and `proposal` are those of the first. */
 export type ChosenValue = {
   readonly type: 'chosen';
   readonly decree: Decree;
@@ -180,7 +179,7 @@ export class TurningPointFold implements TurningPoints {
       if (voters === null) continue;
       this.votes.set(decree, 'chosen');
       const last = chosen.at(-1);
-      if (last !== undefined && last.decree + last.count === decree) {
+      if (last !== undefined && last.decree + last.count === decree && haveSameItems(last.voters, voters)) {
         chosen[chosen.length - 1] = { ...last, count: last.count + 1 };
       } else {
         chosen.push({ type: 'chosen', decree, count: 1, proposal: { ballot, value }, voters });

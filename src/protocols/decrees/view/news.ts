@@ -1,5 +1,5 @@
 /** The news of single decrees, in words that say why a proposer may or must propose a value. */
-import { compareBallots, type NodeId, type Proposal } from '../../../paxos/ballot.js';
+import { compareBallots, type NodeId } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Message } from '../../../paxos/message.js';
 import type { ShownRun } from '../../../views/cluster/node-cells.js';
@@ -39,8 +39,7 @@ export const decreeNews: ProtocolNews = {
     promises: promisesPhrase,
     proposes: offerPhrase,
     adopts: offerPhrase,
-    votes: ({ proposal }, { who, value, run }) =>
-      phrase`${who('votes', 'vote')} for ${value(proposal.value)}${missingVotesText(proposal, run)}`,
+    votes: votesPhrase,
     'feigns-vote': ({ proposal }, { who, value }) =>
       phrase`${who('rejects', 'reject')} ${value(proposal.value)}, but the reply says "accepted"`,
     counts: beliefPhrase,
@@ -155,10 +154,16 @@ function beliefPhrase({ proposal, belief }: ChangeOf<'counts' | 'is-told'>, { wh
   }
 }
 
-function missingVotesText(proposal: Proposal, { cluster }: ShownRun): string {
-  if (cluster.preset === null || cluster.activity === null) return '';
-  const { votes, chosenValues } = cluster.activity.decrees.summaryOf(cluster.decree);
-  const count = votersAmong(votes, proposal).length;
-  const needed = singleDecreeQuorums(cluster.preset.configuration).phase2;
-  return chosenValues.length > 0 ? '' : `, which has ${count} of the ${needed} votes that it needs`;
+function votesPhrase({ proposal }: ChangeOf<'votes'>, { run, nodes, who, namesOf, value }: Telling): Phrase {
+  const { preset, activity, decree } = run.cluster;
+  const vote = phrase`${who('votes', 'vote')} for ${value(proposal.value)}`;
+  if (preset === null || activity === null) return vote;
+  const { votes, chosenValues } = activity.decrees.summaryOf(decree);
+  const voters = votersAmong(votes, proposal);
+  const needed = singleDecreeQuorums(preset.configuration).phase2;
+  if (chosenValues.length === 0)
+    return phrase`${vote}, which has ${voters.length} of the ${needed} votes that it needs`;
+  // Beside CHOSEN, a list of voters reads as the quorum.
+  const isPartOfQuorum = nodes.length > 1 && nodes.length < needed && voters.length >= needed;
+  return isPartOfQuorum ? phrase`${namesOf(voters)} have voted for ${value(proposal.value)}` : vote;
 }

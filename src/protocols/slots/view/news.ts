@@ -83,7 +83,7 @@ const words: NewsWords = {
   ...plainNews.words,
   receives(arrival, telling) {
     const { nodes, namesOf, run } = telling;
-    const senders = sendersOf(telling);
+    const senders = sendersOf(telling.alike);
     const parties = {
       receivers: nodes,
       senderCount: senders.length,
@@ -141,6 +141,8 @@ function gistOf(message: Message, run: ShownRun): string {
     'hearsLeader' in message && message.hearsLeader,
     'first' in message && message.type !== 'submit' && message.first,
     'part' in message && message.part,
+    'parts' in message && message.parts,
+    message.type === 'slot-rejected' && formatBallotIn(run, message.promised),
     isLogMessage(message) && 'ballot' in message && formatBallotIn(run, message.ballot),
   ];
   return [nameOf(message), ...parts].join();
