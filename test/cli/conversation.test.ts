@@ -1,8 +1,8 @@
 /** The lines that an interactive client prints about the steps of its node. This test needs no processes. */
 import { expect, test } from 'vitest';
 import { createClientRequestLog } from '../../src/standalone/commands/standalone-client.js';
-import { decreeNumber, nodeId } from '../../src/paxos/ballot.js';
-import type { Effect, Input } from '../../src/paxos/effect.js';
+import { decreeNumber, type NodeId, nodeId } from '../../src/paxos/ballot.js';
+import { type Effect, type Input, send } from '../../src/paxos/effect.js';
 import type { NodeRecord } from '../../src/schema/trace.js';
 import { failoverText } from '../../src/standalone/commands/client-words.js';
 
@@ -98,6 +98,20 @@ test('a replica that replies that it knows no leader is not called silent', () =
   step({ type: 'message', from, message: { type: 'redirect', session: 1, leader: null } });
   step({ type: 'timer', timer: { type: 'operation-retry', attempt: 1 } }, moveOn(2, 0));
   expect(told).toEqual(['replica 2 knows no leader; trying replica 0 instead']);
+});
+
+test('a replica that was silent since it was last asked is called so, whatever it said before', () => {
+  const { told, step } = listen();
+  const retry: Input = { type: 'timer', timer: { type: 'operation-retry', attempt: 1 } };
+  const tell = (replica: number, leader: NodeId | null) =>
+    step({ type: 'message', from: nodeId(replica), message: { type: 'redirect', session: 1, leader } });
+  tell(2, null);
+  step(retry, send([from], { type: 'read', session: 1, sequence: 1, operation: 'get a' }));
+  step(retry, moveOn(2, 0));
+  tell(0, null);
+  tell(1, nodeId(0));
+  step(retry, moveOn(0, 1));
+  expect(told).toEqual([2, 0].map((replica) => expect.stringContaining(`replica ${replica} does not answer`)));
 });
 
 test('refused requests are reported, ignored messages are not, and refused datagrams only once per reason', () => {

@@ -13,6 +13,7 @@ import { WorkerFailure } from '../../node/process/exit-codes.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { AppName } from '../../paxos/settings/app.js';
 import { isChatPoll, parseChatLine } from '../../protocols/log/view/app-usage.js';
+import { Redirects } from '../../protocols/slots/view/redirects.js';
 import { exitAfterFlush } from '../../cli/basics/fatal-error.js';
 import { printNotice } from '../../cli/basics/say.js';
 import type { RunOptions } from '../../cli/basics/run-options.js';
@@ -254,8 +255,7 @@ export function createClientRequestLog(
   const pendingRequests = new Map<number, PendingRequest>();
   const backgroundOperations = new Map<number, string>();
   const silent = new Set<NodeId>();
-  /** The replicas whose newest reply since the last result was that they know no leader. */
-  const leaderless = new Set<NodeId>();
+  const redirects = new Redirects();
   const strange = new Set<DatagramRefusalReason>();
   let hasSession = false;
   let quiet: (() => void)[] = [];
@@ -274,7 +274,6 @@ export function createClientRequestLog(
     } else if (effect.type === 'respond') {
       const { sequence, result } = effect;
       silent.clear();
-      leaderless.clear();
       const ownOperation = backgroundOperations.get(sequence);
       if (ownOperation !== undefined) {
         backgroundOperations.delete(sequence);
@@ -291,7 +290,7 @@ export function createClientRequestLog(
       listener.onAnswered({ operation, result, replica: from, latencyMs });
     } else if (effect.type === 'failover' && !silent.has(effect.from)) {
       silent.add(effect.from);
-      listener.onFailover(effect.from, effect.to, leaderless.has(effect.from));
+      listener.onFailover(effect.from, effect.to, redirects.leaderNamedBy(effect.from) === null);
     } else if (effect.type === 'ignored' && from === null) listener.onRefused(plainIgnoredReason(effect.reason));
   };
 
@@ -303,13 +302,10 @@ export function createClientRequestLog(
       }
       if (record.kind !== 'step') return;
       const from = record.input.type === 'message' ? record.input.from : null;
-      if (record.input.type === 'message' && record.input.message.type === 'redirect') {
-        if (record.input.message.leader === null) leaderless.add(record.input.from);
-        else leaderless.delete(record.input.from);
-      }
       load.observe(record.input);
       if (record.input.type === 'load') hasSession ||= record.input.workload !== null;
       for (const effect of record.effects) handleEffect(effect, from);
+      redirects.fold(record);
       if (pendingRequests.size > 0) return;
       const calls = quiet;
       quiet = [];
@@ -327,7 +323,7 @@ export function createClientRequestLog(
       return backgroundOperations.size > 0;
     },
     forgetRequests() {
-      for (const each of [pendingRequests, backgroundOperations, silent, leaderless]) each.clear();
+      for (const each of [pendingRequests, backgroundOperations, silent]) each.clear();
     },
     whenIdle: () => (pendingRequests.size === 0 ? Promise.resolve() : new Promise((resolve) => quiet.push(resolve))),
   };

@@ -32,17 +32,10 @@ export class ClientRequests {
     /** Also has the requests of clients that send no records, for which nothing tells when they end. */
     private readonly closed = new Map<number, ClientRequest>(),
     private readonly reportedSessions = new Set<number>(),
-    /** Whom each replica has named to a client, since that client last got a result or turned to another replica. */
-    private readonly redirects = new Map<NodeId, ReadonlyMap<NodeId, NodeId | null>>(),
   ) {}
 
   fork(): ClientRequests {
-    return new ClientRequests(
-      new Map(this.open),
-      new Map(this.closed),
-      new Set(this.reportedSessions),
-      new Map(this.redirects),
-    );
+    return new ClientRequests(new Map(this.open), new Map(this.closed), new Set(this.reportedSessions));
   }
 
   fold({ input, effects }: StepRecord): void {
@@ -62,19 +55,6 @@ export class ClientRequests {
       if (request !== undefined) this.closed.set(key, request);
       this.open.delete(key);
     }
-  }
-
-  /** Call it after the step is described. */
-  foldRedirects({ node, input, effects }: StepRecord): void {
-    if (input.type === 'message' && input.message.type === 'redirect')
-      this.redirects.set(node, new Map(this.redirects.get(node)).set(input.from, input.message.leader));
-    else if (input.type === 'boot' || effects.some(({ type }) => type === 'respond' || type === 'failover'))
-      this.redirects.delete(node);
-  }
-
-  /** Null if the replica knew no leader, and undefined if no redirect of it has lately reached the client. */
-  leaderNamedTo(client: NodeId, replica: NodeId): NodeId | null | undefined {
-    return this.redirects.get(client)?.get(replica);
   }
 
   find(session: number, sequence: number): ClientRequest | undefined {

@@ -19,6 +19,7 @@ import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.
 import { type DiskEvent, readDisk } from '../../../views/trace/step-events.js';
 import { ClientRequests } from './client-requests.js';
 import { Leadership } from './leadership.js';
+import { Redirects } from './redirects.js';
 import { RepeatedCommands } from './repeated-commands.js';
 import type { StepJudge } from './step-judge.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
@@ -48,6 +49,7 @@ export class LogTracker {
   private sessions = new ClientSessions();
   private readonly votes = new Map<NodeId, LeaderVotes>();
   private readonly leaderships = new Map<NodeId, Leadership>();
+  private readonly redirects = new Map<NodeId, Redirects>();
   readonly requests = new ClientRequests();
   private readonly account = new RequestAccount();
   private requestEvents: readonly RequestEvent[] = [];
@@ -131,7 +133,7 @@ export class LogTracker {
   forgetCompletedWork(record: StepRecord): void {
     const { node, effects } = record;
     this.leadershipOf(node).fold(record);
-    this.requests.foldRedirects(record);
+    this.redirectsOf(node).fold(record);
     for (const effect of effects) {
       if (effect.type === 'decide') this.#stopCountingVotes(node, effect.decree);
       if (effect.type !== 'snapshot') continue;
@@ -143,6 +145,11 @@ export class LogTracker {
   /** What the node had seen before the step that is being described. */
   leadershipOf(node: NodeId): Leadership {
     return getOrAdd(this.leaderships, node, () => new Leadership());
+  }
+
+  /** What the client had been told before the step that is being described. */
+  redirectsOf(client: NodeId): Redirects {
+    return getOrAdd(this.redirects, client, () => new Redirects());
   }
 
   clientOf(session: number): NodeId | null {
