@@ -142,13 +142,13 @@ test('under load, the footer offers to stop it', async () => {
 });
 
 describe('a key that comes too early says so', () => {
-  test.each(['b', 'p', 'd'])('%s before the first record', (key) => {
+  test.each(['b', 'd'])('%s before the first record', (key) => {
     expect(press(stateAt(80, 24), factsOf(feedOf([])), key).state.notice?.text).toMatch(/^The run is still starting/);
   });
 
   test('p while the clients start', () => {
     const [run] = new TraceScript().records;
-    const { notice } = press(stateAt(80, 24), factsOf(feedOf(run === undefined ? [] : [run])), 'p').state;
+    const { notice } = press(stateAt(80, 24), factsOf(feedOf(run === undefined ? [] : [run])), 'p', 'enter').state;
     expect(notice?.text).toMatch(/one is starting\. Try again/);
   });
 });

@@ -106,7 +106,7 @@ describe('in the past', () => {
 
   test('p leaves a watcher there', async () => {
     const { send, store } = await openSlowDashboard({ mayControl: false });
-    await send(`${left}p`);
+    await send(`${left}p\r`);
     expect(store.state).toMatchObject({ atEvent: expect.any(Number), overlay: null });
   });
 

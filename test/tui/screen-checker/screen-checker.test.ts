@@ -88,8 +88,11 @@ describe('users whose clients die, restart or report late at rare moments', { ta
   testUsers([279, 549, 655, 837, 1_511, 1_959, 1_995], { proposesTwice: false });
 });
 
+/** Few users see the rate of answers in the second row. */
+const seedsWithRate = [22, 33];
+
 describe('more users', { tags: 'slow' }, () => {
-  const proveKinds = testUsers(testSeeds(18));
+  const proveKinds = testUsers([...testSeeds(18), ...seedsWithRate]);
 
   test.skipIf(isFuzzing)('they have seen each kind of figure, and would have noticed a wrong one', async () => {
     const provenKinds = await proveKinds();
