@@ -303,3 +303,15 @@ test.each([
   const lines = [...feedOf(run.records).eventLog.lines].filter(({ text }) => text.includes('answer to "get k"'));
   expect(lines.at(-1)?.text.split(': ').at(-1)).toBe(shown);
 });
+
+test('a node that is down is not said to know the decision', async () => {
+  const { type, pass, header } = await openDashboard('run3');
+  const after = async (line: string): Promise<string> => {
+    await type(':', ...line, 'enter');
+    await pass(30_000);
+    return header();
+  };
+  expect(await after('pace full')).toContain('all learners and clients know');
+  expect(await after('kill c5')).toMatch(/\d+ of \d+ (?:learners and clients )?know/);
+  expect(await after('kill all')).not.toMatch(/\bknows?\b/);
+});

@@ -3,7 +3,7 @@ import type { Proposal, NodeId } from '../../paxos/ballot.js';
 import type { TurningPoint } from '../trace/turning-points.js';
 import type { SlotsView } from '../trace/slots.js';
 import { formatBallotIn, type ShownRun } from './node-cells.js';
-import type { ClusterView } from '../trace/node-view.js';
+import { type ClusterView, isAlive, type NodeView } from '../trace/node-view.js';
 import { formatList, formatThousands, quotedUnlessNumber } from '../words/words.js';
 import { shortOperation } from '../words/log-words.js';
 import type { Text } from '../../paxos/encoding/value-bytes.js';
@@ -133,15 +133,18 @@ function mayChooseAgain({ preset, nodes }: ClusterView): boolean {
   return [...nodes.values()].some(({ nodeFaults }) => Object.values(nodeFaults).some(doesFaultBreakPaxos));
 }
 
-/** Names those who know while they are few. */
+/** Names those who know while they are few. A node that is down is not among them, unless the shutdown stopped it. */
 function whoKnows({ nodes }: ClusterView): Omit<Outcome, 'tone'> {
   const all = [...nodes.values()];
-  const knowing = all.filter(({ decidedProposal }) => decidedProposal !== null).map(({ label }) => label);
-  if (knowing.length === 0) return { text: 'all who knew have forgotten' };
+  const hasLearned = ({ decidedProposal }: NodeView): boolean => decidedProposal !== null;
+  const isRunning = (node: NodeView): boolean => isAlive(node) || node.isShutDown;
+  const knows = (node: NodeView): boolean => isRunning(node) && hasLearned(node);
+  const knowing = all.filter(knows).map(({ label }) => label);
+  if (knowing.length === 0)
+    return { text: all.some(hasLearned) ? 'all who knew are down' : 'all who knew have forgotten' };
   if (knowing.length <= 2) return { text: `only ${formatList(knowing)} ${knowing.length === 1 ? 'knows' : 'know'}` };
-  // The dead count, too.
   const waiting = all.filter(({ roles }) => roles.includes('learner') || roles.includes('client'));
-  const count = waiting.filter(({ decidedProposal }) => decidedProposal !== null).length;
+  const count = waiting.filter(knows).length;
   const share = count === waiting.length ? 'all' : `${count} of ${waiting.length}`;
   return { text: `${share} learners and clients know`, tightText: `${share} know` };
 }
