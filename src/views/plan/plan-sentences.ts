@@ -18,8 +18,8 @@ export class PlanSentences {
 
   constructor(private readonly run: RunStartRecord) {
     const { crashes, configuration } = run.preset;
-    for (const [node, ofNode] of Map.groupBy(crashes, (crash) => crash.node))
-      this.#plan(node, { crashes: ofNode, countsFromStart: true });
+    for (const { node } of crashes)
+      this.#plan(node, { crashes: crashes.filter((crash) => crash.node === node), countsFromStart: true });
     this.skips = SlotSkips.of(configuration);
   }
 
