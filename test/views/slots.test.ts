@@ -131,6 +131,13 @@ describe('the node table', () => {
     expect(view.requests.countsOf(c4)).toMatchObject({ asked: 1, answered: 1 });
   });
 
+  test('keeps the history of the highest applied slot, if the record of a lower one arrives late', () => {
+    const script = new LogScript();
+    for (const slot of [3, 1])
+      script.acts(r1, { type: 'applied', decree: slotOf(slot), digest: 0, history: 70 + slot });
+    expect(tableOf(script.records).nodes.get(r1)?.replica).toMatchObject({ lastAppliedSlot: 3, historyDigest: 73 });
+  });
+
   test('shows no leader once the leader has exited or promised a higher ballot', () => {
     const script = new LogScript();
     script.leads('1.0', 0);
