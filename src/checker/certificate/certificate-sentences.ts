@@ -244,7 +244,7 @@ function submissionSentence(
 
 /** Says which promises the proposer had received, and whether they allowed its proposal. */
 function proposalText(
-  { ballot, atMs, promises, adoptedFrom }: ProposalOrigin,
+  { ballot, atMs, promises, adoptedFrom, hasGap }: ProposalOrigin,
   { quorum, commands, proposal }: Certificate,
   names: CertificateNames,
 ): string {
@@ -257,19 +257,17 @@ function proposalText(
     const source = `and took this value from ballot ${names.ballotText(adoptedFrom)}`;
     return `${proposed}, ${source}. The recording shows no promise that reported a vote in that ballot`;
   }
-  if (promises.length === 0) {
-    return commands === undefined
-      ? `${proposed} without having received any promise for this ballot`
-      : `${proposed}; the recording does not show which promises ${proposer} had received`;
-  }
+  const counted = promises.filter(({ discountReason }) => discountReason === undefined).map(({ report }) => report);
+  const isShort = counted.length < quorum.phase1;
+  if ((isShort && hasGap === true) || (promises.length === 0 && commands !== undefined))
+    return `${proposed}; the recording does not show which promises ${proposer} had received`;
+  if (promises.length === 0) return `${proposed} without having received any promise for this ballot`;
   const senders = formatList(promises.map(({ acceptor }) => names.nodeLabel(acceptor)));
   const heard = `${promises.length === 1 ? 'a promise' : 'promises'} from ${senders}`;
   const discounted = promises.flatMap(({ acceptor, discountReason: reason }): Discounted[] =>
     reason === undefined ? [] : [{ acceptor, reason }],
   );
   const discounts = discountSentences('promise', discounted, names.nodeLabel);
-  const counted = promises.filter(({ discountReason }) => discountReason === undefined).map(({ report }) => report);
-  const isShort = counted.length < quorum.phase1;
   const needed = `a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
   const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: ${needed}`;
   if (reports.length === 0) {
@@ -329,6 +327,7 @@ function learningText(knower: Knower, certificate: Certificate, names: Certifica
   }
   const { ballot } = knower.proposal;
   const where = compareBallots(ballot, proposal.ballot) === 0 ? '' : ` in ballot ${names.ballotText(ballot)}`;
+  if (knower.hasGap === true) return `took the value as chosen${where}`;
   if (lacksQuorum !== true) return `learned the value by counting a quorum of votes${where}`;
   const grounds =
     votesFrom.length >= quorum.phase2

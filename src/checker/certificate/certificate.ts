@@ -15,6 +15,7 @@ import {
   formatBallot,
   higherBallot,
 } from '../../paxos/ballot.js';
+import { nodeOfMemberId } from '../../paxos/members.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { CausalOrder } from '../verdict/causal.js';
 import {
@@ -42,10 +43,16 @@ export type ProposalOrigin = {
   readonly adoptedFrom: Ballot | null;
   /** Set if the ballot had already been used for this other value. */
   readonly earlierValue?: string;
+  /** Set if records of the proposer are missing, so that it may have received more promises. */
+  readonly hasGap?: true;
 };
 
-/** `lacksQuorum` is set if the node counted votes, but had not received a quorum of votes that count. */
-export type Knower = LearnedDecision & { readonly lacksQuorum?: true };
+export type Knower = LearnedDecision & {
+  /** Set if the node counted votes, but had not received a quorum of votes that count. */
+  readonly lacksQuorum?: true;
+  /** Set instead if the recording shows no such quorum, but lacks records of the node or of its voters. */
+  readonly hasGap?: true;
+};
 
 export type Certificate = VoterSet & {
   readonly decree: Decree;
@@ -215,9 +222,9 @@ export class DecisionCertifier {
     if (this.#nodesWithGap.has(knower.node) && votes.length >= quorum) return knower;
     const received = (those: readonly Vote[]) =>
       votesFrom.filter((node) => those.some(({ acceptor }) => acceptor === node));
-    return received(votes).length >= quorum
-      ? knower
-      : { ...knower, votesFrom: received([...votes, ...discounted]), lacksQuorum: true };
+    if (received(votes).length >= quorum) return knower;
+    if ([knower.node, ...votesFrom].some((node) => this.#nodesWithGap.has(node))) return { ...knower, hasGap: true };
+    return { ...knower, votesFrom: received([...votes, ...discounted]), lacksQuorum: true };
   }
 
   #certificate(events: DecreeEvents, value: string): Certificate | null {
@@ -231,7 +238,10 @@ export class DecisionCertifier {
       firstWithQuorum(castVotes(events), value, quorum.phase2);
     if (chosen === null) return null;
     const { votes, discounted } = this.#judged(events, events.proposal(chosen));
-    const chain = adoptionChainOf(events, chosen);
+    const chain = adoptionChainOf(events, chosen).map(
+      (link): ProposalOrigin =>
+        this.#nodesWithGap.has(nodeOfMemberId(link.ballot.node)) ? { ...link, hasGap: true } : link,
+    );
     const request = requestOf(events, value, chain);
     const commands = this.#fold?.callsOf?.(value);
     const submissions = events.submissions.filter((submission) => submission.value === value).sort(byTime);

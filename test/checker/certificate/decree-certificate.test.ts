@@ -274,6 +274,19 @@ describe('certificates of broken or incomplete runs', () => {
     expect(learner?.lacksQuorum).toBeUndefined();
   });
 
+  test('nobody is accused in a correct run, wherever its recording begins', () => {
+    const { records } = TraceScript.decided();
+    const end = new TraceScript().supervisor({ kind: 'end', reason: 'over' }).records.slice(-1);
+    const sentences = records.flatMap((_, start) =>
+      certify([...records.filter(({ node }, index) => node === null || index >= start), ...end])
+        .certificatesOf(decree)
+        .flatMap((each) => certificateParts(each, small).flatMap((part) => part.sentences)),
+    );
+    expect(sentences.filter((sentence) => /too few|without having received/.test(sentence))).toEqual([]);
+    expect(sentences).toContainEqual(expect.stringContaining('does not show which promises p0 had received'));
+    expect(sentences).toContainEqual(expect.stringMatching(/^l5 took the value as chosen at /));
+  });
+
   test('a proposer with more promises than a quorum may leave a reported vote aside', () => {
     const { script } = interrupted(a2);
     const prepared = script.prepares('2.1', 'y');
