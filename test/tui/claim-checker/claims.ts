@@ -182,7 +182,8 @@ export const claimKinds = {
   'a promise has reported a vote': {
     forms: ['<nodes> report(?:s|ed) a vote for <value>(?: in ballot <ballot>)?'],
     holds(claim, recount) {
-      const reports = recount.heardPromises.flatMap((promise) => promise.reports);
+      // A crash may have lost the record of the sender's step.
+      const reports = [...recount.reports, ...recount.heardPromises.flatMap((promise) => promise.reports)];
       return claim.nodes.every((node) => recount.about(reports, { ...claim, node }).length > 0);
     },
   },

@@ -7,6 +7,7 @@ import { labelOf, wordingOf } from '../../../src/paxos/configuration.js';
 import type { Effect, PersistRecord } from '../../../src/paxos/effect.js';
 import type { ClusterLayout } from '../../../src/paxos/layout.js';
 import type { MemberConfiguration } from '../../../src/paxos/members.js';
+import type { Message } from '../../../src/paxos/message.js';
 import type { StepRecord, TraceRecord } from '../../../src/schema/trace.js';
 import { batchWords, briefBatchWords } from '../../../src/views/words/log-words.js';
 
@@ -57,6 +58,8 @@ export class Recount {
   readonly votes: Deed[] = [];
   readonly proposals: Deed[] = [];
   readonly decisions: Deed[] = [];
+  /** The votes that the senders of promises have reported, truly or not. */
+  readonly reports: Deed[] = [];
   readonly heardPromises: HeardPromise[] = [];
   readonly heardVotes: HeardVote[] = [];
   /** The newest incarnation of each node. */
@@ -190,20 +193,28 @@ export class Recount {
 
   #foldEffect(effect: Effect, record: StepRecord): void {
     if (effect.type === 'propose') this.proposals.push(this.#deed(record, effect.decree, effect.proposal));
-    // A broken proposer may change its value when it sends its accept message again.
-    if (effect.type === 'send' && effect.message.type === 'accept') {
-      const sent = this.#deed(record, effect.message.decree, effect.message.proposal);
-      if (this.about(this.proposals, sent).length === 0) this.proposals.push(sent);
-    }
     if (effect.type === 'decide' || effect.type === 'chosen')
       this.decisions.push(this.#deed(record, effect.decree, effect.proposal));
     if (effect.type === 'configured')
       this.#configurations.set(JSON.stringify(effect.configuration), effect.configuration);
-    // A broken acceptor may write only its promise for a vote. If it writes nothing, it repeats a vote, or feigns one.
-    const writes = record.effects.some(({ type }) => type === 'persist');
-    if (effect.type === 'send' && effect.message.type === 'accepted' && writes)
-      this.#addVote(this.#deed(record, effect.message.decree, effect.message.proposal));
+    if (effect.type === 'send') this.#foldSent(effect.message, record);
     if (effect.type === 'persist') this.#foldStored(effect.record, record);
+  }
+
+  #foldSent(message: Message, record: StepRecord): void {
+    const deed = (slot: number, proposal: Proposal): Deed => this.#deed(record, slot, proposal);
+    // A broken acceptor may write only its promise for a vote. If it writes nothing, it repeats a vote, or feigns one.
+    if (message.type === 'accepted' && record.effects.some(({ type }) => type === 'persist'))
+      this.#addVote(deed(message.decree, message.proposal));
+    if (message.type === 'promise' && message.accepted !== null)
+      this.reports.push(deed(message.decree, message.accepted));
+    if (message.type === 'slot-promise')
+      for (const { slot, proposal } of message.pvalues) this.reports.push(deed(slot, proposal));
+    // A broken proposer may change its value when it sends its accept message again.
+    if (message.type === 'accept') this.#addProposal(deed(message.decree, message.proposal));
+    if (message.type === 'slot-accept')
+      for (const [index, value] of message.values.entries())
+        this.#addProposal(deed(message.first + index, { ballot: message.ballot, value }));
   }
 
   #foldStored(stored: PersistRecord, record: StepRecord): void {
@@ -213,6 +224,11 @@ export class Recount {
     if (stored.type !== 'log-accepted') return;
     const { ballot, first, values } = stored;
     for (const [index, value] of values.entries()) this.#addVote(this.#deed(record, first + index, { ballot, value }));
+  }
+
+  #addProposal(proposal: Deed): void {
+    const known = this.about(this.proposals, { ...proposal, value: undefined });
+    if (!known.some(({ value }) => value === proposal.value)) this.proposals.push(proposal);
   }
 
   #addVote(vote: Deed): void {
