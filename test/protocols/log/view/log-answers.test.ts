@@ -5,7 +5,18 @@ import { send } from '../../../../src/paxos/effect.js';
 import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import { c4, LogScript, r0, slotOf } from '../../../views/log-script.js';
-import { b, c6, decision, decree, p1, proposal, TraceScript } from '../../../checker/trace-script.js';
+import {
+  a2,
+  a3,
+  b,
+  c6,
+  decision,
+  decree,
+  p1,
+  proposal,
+  TraceScript,
+  writesAccepted,
+} from '../../../checker/trace-script.js';
 
 function logOf(records: readonly TraceRecord[]): string[] {
   const view = createEventLog(1_000);
@@ -47,6 +58,7 @@ test.each([
   [['x', '99'], ''],
 ])('a client that asked for %j and learns x', (values, remark) => {
   const script = new TraceScript();
+  for (const acceptor of [a2, a3]) script.acts(acceptor, writesAccepted('1.0', 'x'));
   for (const value of values) script.acts(c6, { type: 'submit', decree, value, proposer: p1 });
   script.hears(c6, script.acts(p1, send([c6], decision('1.0', 'x'))), {
     type: 'decide',
