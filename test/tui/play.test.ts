@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { createTourPlayground } from '../../src/cli/scenarios/open-playground.js';
 import type { Playground } from '../../src/schema/playground.js';
 import { asciiGlyphs, unicodeGlyphs } from '../../src/tui/terminal/look.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
@@ -436,3 +437,12 @@ test('what is typed after p for a node that is down makes no move', () => {
   expect(hand.notice).toContain('is down. Press r');
   expect(hand.commands).toEqual(commands);
 });
+
+test.each(['forgets-promise', 'promise-omits-accepted', 'accepts-below-promise'] as const)(
+  'the diagram does not name the hidden bug %s',
+  (bug) => {
+    const screen = new Hand(createTourPlayground(['cluster friends=Amy,Ben,Cal'], bug), 160, 48).press('5').rows();
+    expect(screen.join('\n')).toContain('challenge: This Paxos has a bug');
+    expect(screen.join('\n')).not.toContain(bug);
+  },
+);
