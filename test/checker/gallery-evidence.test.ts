@@ -44,6 +44,7 @@ function certificatesOf(name: string, decree: number, isBugHidden = false): stri
 }
 
 test.for<readonly [story: string, present: string, absent: string]>([
+  ['accept-keeps-promise', '22 a3: a3 accepted y in ballot 1.p1', 'promised'],
   ['forgets-accepted', 'Votes for x then came from a2 and a3', 'nobody'],
   ['reports-promised-ballot', 'in decree 0, a3 reported a vote for x in ballot 1.p2', 'proposes'],
   ['counts-votes-of-other-ballots', '55 r4: r0 and r4 had accepted "put a y" in ballot 3.r0', '2.r4'],
@@ -70,6 +71,11 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['reuses-ballot', 0, 'p0 proposed y at 0.024 s, after receiving promises from a3 and a4', 'a2, a3 and a4'],
   ['reuses-ballot', 0, 'p0 treated the value as chosen without having received a quorum', 'p0 learned'],
   ['recomputes-value', 0, 'p1 proposed x at 0.035 s. This ballot had already been used for y', 'shows no proposal'],
+  ['recomputes-value', 0, 'c6 submitted x at 0.001 s. This request reached p0 at 0.003 s', 'So p1 proposed x'],
+  ['reports-promised-ballot', 0, 'c7 submitted x at 0.001 s. This request reached p0', 'does not show when'],
+  ['reuses-ballot', 0, 'No promise reported a vote. This ballot had already been used for x', 'any value. This ballot'],
+  ['skips-prepare', 0, 'a3 accepted y in ballot 1.p1 at 0.015 s. a3 had promised no higher ballot', 'only ballot'],
+  ['forgets-accepted', 0, 'a2 and a3 sent votes, but the checker counts no vote', 'was chosen'],
   ['decides-across-ballots', 0, 'r2 assumed that its own vote had won', 'took the value'],
   ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
   ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],

@@ -449,7 +449,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await press('n', 'n', ',', ',');
     const texts = (): Promise<string[]> =>
       Promise.all(['#sentence', '.row[aria-selected=true]', 'header'].map((each) => tab.innerText(each)));
-    const future = /does not reach|hears of that vote/;
+    const future = /has not reached|hears of that vote/;
     expect((await texts()).filter((text) => future.test(text))).toHaveLength(3);
     await press('h');
     expect((await texts()).filter((text) => future.test(text))).toEqual([]);

@@ -47,6 +47,14 @@ test('skips-prepare shows no promise, and marks both values', async () => {
   expect(text()).not.toMatch(/│ (?:decided|voted) +[xy](?!!)/);
 });
 
+test("a card's meter does not add up the votes for two values in one ballot", async () => {
+  const { text, press } = await guided(openBrokenVersion('reuses-ballot', installation), 160, 60);
+  press('E');
+  // a2 has voted for x in p0's ballot, and a3 and a4 for y.
+  expect(text()).toMatch(/votes +○ ● ●/);
+  expect(text()).not.toMatch(/votes +● ● ●/);
+});
+
 test('the messages for a node that has restarted stand on its wire if they will arrive', async () => {
   const { text } = await guided(openLecture('disk', 2, installation), 160, 48);
   const [picture = ''] = text().split('A disk that forgets ─');

@@ -9,7 +9,6 @@ import { formatQuantity, formatList } from '../../views/words/words.js';
 import type { Certificate, Knower, ProposalOrigin, DecreeProgress } from './certificate.js';
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 import { type Discounted, discountReasonText, discountSentences, isProposalAllowed } from '../verdict/counting.js';
-import { countingVotesText } from '../verdict/violations.js';
 import { compactValue } from '../verdict/remembered-values.js';
 import { protocolChecksOf } from '../../protocols/checkers.js';
 
@@ -129,7 +128,7 @@ function unchosenSentence(certificate: Certificate, names: CertificateNames): st
   if (discountedVotes !== undefined) {
     const senders = [...votes, ...discountedVotes].map(({ acceptor }) => acceptor).sort((a, b) => a - b);
     const sent = `${formatList(senders.map(names.nodeLabel))} sent ${senders.length === 1 ? 'one' : 'votes'}`;
-    return `${needed}. ${sent}, but ${countingVotesText(votes.length)}.`;
+    return `${needed}. ${sent}, but the checker counts ${votes.length === 0 ? 'no vote' : `only ${votes.length}`}.`;
   }
   if (votes.length === 0) return `${needed}, but the recording shows no vote for this value.`;
   return `${needed}, but only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value.`;
@@ -181,13 +180,11 @@ function earlierPromiseText(
   const who = certificateNames.nodeLabel(acceptor);
   if (promised === null) return `${who} had made no promise before, and so was free to vote`;
   const name = certificateNames.ballotText(promised);
-  const order = compareBallots(promised, ballot);
-  if (order === 0) return `${who} had promised no higher ballot`;
-  if (order > 0 && certificateNames.isBugHidden) return `${who} had promised ballot ${name}`;
-  if (order > 0 && isPromiseForgotten === true)
+  if (compareBallots(promised, ballot) <= 0) return `${who} had promised no higher ballot`;
+  if (certificateNames.isBugHidden) return `${who} had promised ballot ${name}`;
+  if (isPromiseForgotten === true)
     return `${who} had promised the higher ballot ${name}, but FORGOT that promise in a restart`;
-  if (order > 0) return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
-  return `${who} had promised nothing higher (only ballot ${name}), and so was free to vote`;
+  return `${who} had promised the higher ballot ${name}, so this vote BROKE that promise`;
 }
 
 function adoptionSentences(certificate: Certificate, certificateNames: CertificateNames): readonly string[] {
@@ -198,7 +195,8 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
     const reuse =
       link.earlierValue === undefined
         ? ''
-        : ` This ballot had already been used for ${certificateNames.value(link.earlierValue)}.`;
+        : ` This ballot had already been used for ${certificateNames.value(link.earlierValue)}, ` +
+          'and must have only one value.';
     return `${opening}: ${proposalText(link, certificate, certificateNames)}.${reuse}`;
   });
   if (commands === undefined) return [...links, submissionSentence(value, submission, request, certificateNames)];
@@ -244,7 +242,7 @@ function submissionSentence(
 
 /** Says which promises the proposer had received, and whether they allowed its proposal. */
 function proposalText(
-  { ballot, atMs, promises, adoptedFrom, hasGap }: ProposalOrigin,
+  { ballot, atMs, promises, adoptedFrom, earlierValue, hasGap }: ProposalOrigin,
   { quorum, commands, proposal }: Certificate,
   names: CertificateNames,
 ): string {
@@ -270,9 +268,12 @@ function proposalText(
   const discounts = discountSentences('promise', discounted, names.nodeLabel);
   const needed = `a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
   const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: ${needed}`;
+  // No promise allows a second value in a ballot.
+  const isReused = earlierValue !== undefined;
   if (reports.length === 0) {
     const place = commands === undefined ? '' : ' for this slot';
-    const free = `No promise reported a vote${place}, so ${proposer} was free to propose any value`;
+    const none = `No promise reported a vote${place}`;
+    const free = isReused ? none : `${none}, so ${proposer} was free to propose any value`;
     return [`${proposed}, after receiving ${heard}`, ...discounts, isShort ? tooFew : free].join('. ');
   }
   const facts = [
@@ -281,6 +282,7 @@ function proposalText(
     ...discounts,
   ];
   if (isShort) return [...facts, tooFew, `Yet ${proposed}`].join('. ');
+  if (isReused) return [...facts, proposed].join('. ');
   const votes = counted.filter((report) => report !== null);
   const highest = votes.filter((vote) => votes.every((other) => compareBallots(vote.ballot, other.ballot) >= 0));
   const rival = highest.find((vote) => vote.value !== proposal.value);

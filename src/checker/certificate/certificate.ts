@@ -310,7 +310,9 @@ function adoptionChainOf(events: DecreeEvents, chosen: Proposal): readonly Propo
 
 function requestOf(events: DecreeEvents, value: string, chain: readonly ProposalOrigin[]): ClientSubmission | null {
   const proposer = chain.at(-1)?.ballot.node;
-  return events.requests.find((submission) => submission.value === value && submission.proposer === proposer) ?? null;
+  const requests = events.requests.filter((request) => request.value === value);
+  // The chain may end early, as with a false report.
+  return requests.find((request) => request.proposer === proposer) ?? requests[0] ?? null;
 }
 
 const byTime = (a: { readonly atMs: number }, b: { readonly atMs: number }): number => a.atMs - b.atMs;

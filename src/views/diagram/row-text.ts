@@ -209,7 +209,8 @@ const lossWordsByState: { readonly [state in MessageState]?: string } = {
   lost: 'is lost on the way to',
   refused: 'is refused by',
   held: 'is held back on the way to',
-  'no receiver': 'does not reach',
+  // It may still arrive after a restart.
+  'no receiver': 'has not reached',
 };
 
 /** Describes the messages that did not arrive, grouped by their fate. */

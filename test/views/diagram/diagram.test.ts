@@ -209,7 +209,7 @@ describe('the diagram at level info', () => {
     if (accept === undefined) expect.fail('nobody proposes');
     expect(columns.columns.map(({ label }) => label)).toEqual(['c..', 'p0', 'p1', 'p2', 'a3', 'a4', 'a5', 'l..']);
     expect(drawDiagramRow(accept, accept.messages, columns)).toMatch(/─✕────►/);
-    expect(rowSentence(accept, diagramNamesOf(configuration))).toContain('does not reach a4');
+    expect(rowSentence(accept, diagramNamesOf(configuration))).toContain('has not reached a4');
     expect(drawDiagramRow({ ...accept, nodes: [] }, [], columns)).toMatch(/^│ {4}│ {4}│ {4}│ {4}│ {4}░ {4}│ {4}│/);
   });
 });

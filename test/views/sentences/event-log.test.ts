@@ -194,9 +194,7 @@ describe('restarts and exits', () => {
     script.restarts(a3, []);
     expect(lastOf(script)).toBe('a3 finds nothing on its disk');
     script.restarts(a4, [], false);
-    expect(lastOf(script, 'warning')).toBe(
-      'a4 has forgotten its promises and ballots, so it no longer votes or proposes',
-    );
+    expect(lastOf(script, 'warning')).toBe('a4 has forgotten its promises and ballots, so it must not vote or propose');
     script.restarts(c6, [], false);
     expect(lastOf(script, 'info')).toBe('c6 restarts without its disk');
   });

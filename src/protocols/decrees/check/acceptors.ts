@@ -226,15 +226,20 @@ export function judgeAcceptance(
   proposal: Proposal,
   origin: EvidenceRecord,
 ): void {
-  const { promised } = acceptor;
+  const { promised, accepted } = acceptor;
   const { ballot } = proposal;
   if (promised !== null && compareBallots(ballot, promised.value) < 0) {
+    const who = labelOfOrigin(violations, origin);
     const what = violations.proposalText(proposal);
-    const text =
-      `${labelOfOrigin(violations, origin)} accepts ${what}, although it had promised the higher ballot ` +
-      `${violations.ballotText(promised.value)}`;
-    const second = evidence(origin, `${labelOfOrigin(violations, origin)} accepted ${what}`);
-    violations.addViolation('accept-respects-promise', text, promisedEvidence(violations, promised), second);
+    const higher = `the higher ballot ${violations.ballotText(promised.value)}`;
+    // An acceptor may vote in a ballot for which it has never sent a promise.
+    const hasVoted = accepted !== null && compareBallots(accepted.value.ballot, promised.value) === 0;
+    const bond = hasVoted ? `voted in ${higher}. A vote counts as a promise` : `promised ${higher}`;
+    const first = hasVoted
+      ? evidence(accepted.origin, `${who} accepted ${violations.proposalText(accepted.value)}`)
+      : promisedEvidence(violations, promised);
+    const text = `${who} accepts ${what}, although it had ${bond}`;
+    violations.addViolation('accept-respects-promise', text, first, evidence(origin, `${who} accepted ${what}`));
   } else acceptor.promised = { value: ballot, origin };
   raiseAcceptedProposal(acceptor, proposal, origin);
 }

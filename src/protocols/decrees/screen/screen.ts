@@ -117,7 +117,7 @@ function stateAndFaultText(node: NodeView, facts: RunFacts, width: number): stri
 
 function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
   const disk = node.mustAbstain
-    ? 'erased. The node forgot its promises and the ballots that it used, so it no longer votes or proposes'
+    ? 'erased. The node forgot its promises and the ballots that it used, so it must not vote or propose'
     : 'the original one';
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;

@@ -15,8 +15,9 @@ import {
 import { votersAmong } from '../../../views/trace/decree-history.js';
 import { listPhrase, type Phrase, phrase } from '../../../views/words/phrase.js';
 import { formatQuantity } from '../../../views/words/words.js';
-import { shortfallText } from './judgement-words.js';
+import { hasRivalReports, shortfallText } from './judgement-words.js';
 import { DecreeNewsReader } from './news-reader.js';
+import { voteTallyOf } from './vote-tally.js';
 
 /** More values than this are counted. */
 const namedValuesMax = 4;
@@ -65,7 +66,8 @@ function tallyOf(node: NodeId, message: Message, { cluster }: ShownRun): { count
   const { activity, preset } = cluster;
   if (activity === null || preset === null) return null;
   if (message.type !== 'promise' && message.type !== 'accepted') return null;
-  const { promises, votes } = activity.progressOf(node);
+  const { promises } = activity.progressOf(node);
+  const votes = voteTallyOf(activity, node);
   const { phase1, phase2 } = singleDecreeQuorums(preset.configuration);
   const [tally, needed] = message.type === 'promise' ? [promises, phase1] : [votes, phase2];
   const ballot = message.type === 'promise' ? message.ballot : message.proposal.ballot;
@@ -117,11 +119,13 @@ function offerPhrase({ proposal, wish, offer }: ChangeOf<'proposes' | 'adopts'>,
       return phrase`${proposes}: no promise has reported a vote`;
     case 'bound': {
       const instead = wish === null || wish === proposal.value ? [] : phrase`, not ${value(wish)}`;
-      const vote = phrase`${label(offer.report.from)} has voted for ${value(proposal.value)}`;
+      const vote = hasRivalReports(offer)
+        ? phrase`${label(offer.report.from)} reports ${value(proposal.value)} in the highest ballot`
+        : phrase`${label(offer.report.from)} has voted for ${value(proposal.value)}`;
       return phrase`${node} must propose ${value(proposal.value)}${instead}: ${vote}`;
     }
     case 'wrong-value': {
-      const highest = offer.reports.length > 1 ? ' in the highest ballot' : '';
+      const highest = hasRivalReports(offer) ? ' in the highest ballot' : '';
       const { from, vote } = offer.report;
       return phrase`${proposes}, although ${label(from)} reports ${value(vote.value)}${highest}`;
     }

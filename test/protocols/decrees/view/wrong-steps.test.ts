@@ -44,6 +44,13 @@ test.each([
     'p2 proposes x, although a4 reports y in the highest ballot',
     'p2 must propose x',
   ],
+  [
+    'counts-across-ballots',
+    'a4 reports a vote for y in ballot 1.p1, the highest that is reported, so p1 must propose y',
+    'p1 must propose y: a4 reports y in the highest ballot',
+    'the highest that is reported, so p0',
+  ],
+  ['wiped-disk-votes', 'so it must not vote or propose', 'a3 votes for y', 'no longer votes'],
   ['proposes-own-value', 'in ballot 1.p0, but p1 wrongly proposes y', 'p1 proposes y, although a3 reports x', 'must'],
   [
     'small-phase-1-quorum',
