@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { nodeId } from '../../../src/paxos/ballot.js';
 import { allNodes, labelOf } from '../../../src/paxos/configuration.js';
+import { commandsOf } from '../../../src/paxos/encoding/command.js';
 import type { Message } from '../../../src/paxos/message.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { diagramNamesOf, rowSentence } from '../../../src/views/diagram/row-text.js';
@@ -74,10 +75,12 @@ function slotsOf(message: Message): readonly number[] {
   return message.type === 'slot-promise' ? message.pvalues.map(({ slot }) => slot) : [];
 }
 
-/** What a resend keeps. An accept also tells how far the log is decided, and a request what has been answered. */
+/** What a resend keeps. It may acknowledge more than the original, and a read may be sent again as a command. */
 function subjectOf(message: Message): string {
-  const carried = ['commands', 'answers', 'operation'].map((field) => Reflect.get(message, field));
-  return JSON.stringify([message.type, slotsOf(message), carried]);
+  if (message.type !== 'read' && !('commands' in message))
+    return JSON.stringify([message.type, slotsOf(message), Reflect.get(message, 'answers')]);
+  const requests = message.type === 'read' ? [message] : (commandsOf(message.commands) ?? []);
+  return JSON.stringify(requests.map(({ session, sequence, operation }) => [session, sequence, operation]));
 }
 
 function expectSome(count: number): void {
