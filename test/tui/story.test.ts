@@ -35,6 +35,12 @@ test.each(isLong ? bugNames : someBugs)(
   },
 );
 
+test("the broken rule does not blame a proposer for an acceptor's false report", async () => {
+  const { text, press } = await guided(openBrokenVersion('promise-omits-accepted', installation));
+  for (let step = 1; step < 13; step++) press('right');
+  expect(text()).toContain('✕ Broken rule: a quorum must report its votes; the highest must be adopted');
+});
+
 test('skips-prepare shows no promise, and marks both values', async () => {
   const { text, press } = await guided(openBrokenVersion('skips-prepare', installation), 160, 60);
   press('E');

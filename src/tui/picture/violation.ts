@@ -22,7 +22,7 @@ const rules: { readonly [Name in PropertyName]?: Rule } = {
   'promise-monotone': ['an acceptor must store its promise, and never lower it', 'promise'],
   'accept-respects-promise': ['a vote must be stored, and not be below a promise', 'value', 'promise'],
   'one-value-per-ballot': ['a ballot must have only one value', 'value'],
-  'safe-at': ['a proposer must ask a quorum, and adopt its highest vote', 'value'],
+  'safe-at': ['a quorum must report its votes; the highest must be adopted', 'value'],
   'chosen-means-quorum': ['a value is chosen only by a quorum of votes in one ballot', 'value'],
   'learned-means-chosen': ['a node may learn only a value that was chosen', 'value'],
   progress: ['without faults, the cluster must get its work done'],
