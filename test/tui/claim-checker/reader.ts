@@ -21,7 +21,7 @@ export const places = ['log', 'second row', 'diagram', 'y', 'closing lines'] as 
 type Place = (typeof places)[number];
 
 /** `subject` is what the place is about. A sentence may leave that out. */
-export type Said = { readonly place: Place; readonly text: string; readonly subject: Subject };
+type Said = { readonly place: Place; readonly text: string; readonly subject: Subject };
 
 /** Gets each text with the recount of the moment at which it is shown. */
 type Listener = (said: Said, recount: Recount, event: number) => void;

@@ -221,6 +221,8 @@ export class Recount {
     if (stored.type === 'checkpoint' && record.input.type === 'boot')
       for (const each of stored.records) this.#foldStored(each, record);
     if (stored.type === 'accepted') this.#addVote(this.#deed(record, stored.decree, stored.proposal));
+    if (stored.type === 'decided' && record.input.type === 'boot')
+      this.decisions.push(this.#deed(record, stored.decree, stored.proposal));
     if (stored.type !== 'log-accepted') return;
     const { ballot, first, values } = stored;
     for (const [index, value] of values.entries()) this.#addVote(this.#deed(record, first + index, { ballot, value }));
