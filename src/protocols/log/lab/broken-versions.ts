@@ -141,8 +141,8 @@ const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   ),
   'changes-at-once': describeBug(
     'membership',
-    'A command in slot 5 removes a replica. But that replica may already have voted in slot 6, so it must stay a ' +
-      'member for a few more slots. Bug: the removal applies right away. The quorum for slot 6 then includes a ' +
+    'A command in slot 0 removes a replica. But that replica may already have voted in slot 1, so it must stay a ' +
+      'member for a few more slots. Bug: the removal applies right away. The quorum for slot 1 then includes a ' +
       'non-member.',
   ),
   'founds-twice': describeBug(
