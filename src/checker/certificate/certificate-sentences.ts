@@ -203,7 +203,7 @@ function adoptionSentences(certificate: Certificate, certificateNames: Certifica
   if (commands.length === 0) {
     const first = chain.at(-1);
     const isGap = first?.atMs != null && first.promises.every(({ report }) => report === null);
-    const what = isGap ? '. The leader proposed it only to fill a gap in the log' : ', an empty command';
+    const what = isGap ? '. The leader proposed it only to fill this slot' : ', an empty command';
     return [...links, `This value is a no-op${what}.`];
   }
   return [...links, ...commands.map((command) => callSentence(command, certificateNames))];

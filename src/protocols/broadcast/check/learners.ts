@@ -181,7 +181,7 @@ export class LearnerChecker {
         `${label} should have printed ${value} as line ${printedLineCount + 1}`,
         { slot: left?.slot },
       );
-      const skipped = `${label} finished ${where} without printing ${value}, which was decided in that slot`;
+      const skipped = `${label} finished ${where} without printing ${value}, which that slot holds`;
       const text = `${skipped}. In all, ${label} printed ${printedLineCount} of ${formatQuantity(wanted, 'value')}`;
       this.violations.addViolation('all-learned', text, first, passed);
     } else {

@@ -55,7 +55,8 @@ export class SlotEventsFold {
   readonly #disks = new Map<NodeId, string | undefined>();
   readonly #disksOfVotes = new WeakMap<Vote, string | undefined>();
   readonly #highestPromises = new HighestPromises();
-  readonly #calls = new Map<string, ClientCall>();
+  /** By session and number. A broken client may use both again, for another operation. */
+  readonly #calls = new Map<string, readonly ClientCall[]>();
 
   constructor(
     private readonly latest: LatestDecrees,
@@ -92,7 +93,9 @@ export class SlotEventsFold {
   /** Pairs each operation in the batch with the client's request. `call` is null if the trace lacks the request. */
   callsOf(batch: string): readonly BatchedCall[] {
     return (commandsOf(batch) ?? []).map(({ session, sequence, operation }) => {
-      return { operation, call: this.#calls.get(`${session}.${sequence}`) ?? null };
+      const calls = this.#calls.get(`${session}.${sequence}`) ?? [];
+      // A leader rewrites a change of members, so its text matches no call.
+      return { operation, call: calls.findLast((call) => call.operation === operation) ?? calls.at(-1) ?? null };
     });
   }
 
@@ -198,10 +201,12 @@ export class SlotEventsFold {
         this.#configurations.sort((a, b) => a.number - b.number);
         break;
       }
-      case 'invoke':
-        this.#calls.set(`${event.session}.${event.sequence}`, { client: node, operation: event.operation, atMs });
+      case 'invoke': {
+        const key = `${event.session}.${event.sequence}`;
+        this.#calls.set(key, [...(this.#calls.get(key) ?? []), { client: node, operation: event.operation, atMs }]);
         keepNewest(this.#calls, callsMax);
         break;
+      }
     }
   }
 

@@ -85,7 +85,7 @@ export const learnedViolations: readonly Case[] = [
     property: 'all-learned',
     rule: 'a learner skips a value of a slot',
     levels: steps,
-    text: 'l2 finished slot 2 without printing "x", which was decided in that slot. In all, l2 printed 2 of 3 values',
+    text: 'l2 finished slot 2 without printing "x", which that slot holds. In all, l2 printed 2 of 3 values',
     breaks: (script) => {
       script.submits(c1, 2, 'x');
       script.decides(2, x, [l1]);
