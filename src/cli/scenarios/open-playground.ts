@@ -85,7 +85,8 @@ function guideSteps({ steps, closingComment }: ScenarioScript, trace: readonly T
 
 /**
  * Returns a function that summarises a range of events: who became leader, and which values were chosen. If neither
- * happened, the summary is the last log line in the range. The range excludes `first` and includes `last`.
+ * happened, the summary is the last warning about a slot or decree, or else the last log line. The range excludes
+ * `first` and includes `last`.
  */
 function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, last: number) => string | null {
   const turns = new TurningPointFold(Number.POSITIVE_INFINITY);
@@ -106,7 +107,8 @@ function createOutcomeReader(trace: readonly TraceRecord[]): (first: number, las
       return change.type === 'chosen' && hasSlots ? `${words.charAt(0).toUpperCase()}${words.slice(1)}.` : `${words}.`;
     });
     if (changes.length > 0) return changes.join(' ');
-    const line = log.lines.findLast((each) => isInside(each) && each.level !== 'debug');
+    const lines = log.lines.filter((each) => isInside(each) && each.level !== 'debug');
+    const line = lines.findLast(({ level, decree }) => level === 'warning' && decree != null) ?? lines.at(-1);
     if (line === undefined) return null;
     return `${textWithSubject(line)}.`;
   };

@@ -1,7 +1,8 @@
 /** The slot view: the slots of a replicated log, one in each row. This view replaces the event log. */
 import { formatBallotIn, wordingIn } from '../../views/cluster/node-cells.js';
+import { lacksRule } from '../../views/cluster/lacks-rule.js';
 import { containsWords, decreePattern, textMatcher } from '../../views/words/text-filter.js';
-import { currentProposal, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
+import { currentProposal, shortageOfDecision, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../state/facts.js';
 import { type Glyphs, accent, bold, dim, good, inverse, type Paint, warn } from '../terminal/look.js';
@@ -24,7 +25,7 @@ import type { NodeId } from '../../paxos/ballot.js';
 import { commandsOf, noOp } from '../../paxos/encoding/command.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
 import { formatBatch, formatDigest, shortOperation } from '../../views/words/log-words.js';
-import { headlineOf } from '../picture/headline.js';
+import { headlineOf, seesAllVotes } from '../picture/headline.js';
 import { shownPane } from '../state/view.js';
 
 /** Widths of the columns. The command takes the remaining width. */
@@ -145,6 +146,7 @@ const slotStatePaint: { readonly [state in SlotStatus]: Paint } = {
   proposed: dim,
   accepted: accent,
   chosen: accent,
+  claimed: warn,
   decided: good,
 };
 
@@ -251,24 +253,30 @@ function newestSlotOf(node: NodeView, facts: RunFacts): SlotToExplain {
   return (slot ?? -1) < (lastDecided ?? -1) ? { slot, laggard: node.node } : { slot };
 }
 
-/** Whether a quorum has accepted a value, even if no node has learned this yet. Only decided slots leave memory. */
+/** Whether a quorum has accepted a value, or a node has decided one. Only decided slots leave memory. */
 export const isSlotChosen = (slot: number, facts: RunFacts): boolean =>
-  slot < facts.slots.firstSlot || ['chosen', 'decided'].includes(slotState(facts.slots.slotAt(slot), facts));
+  slot < facts.slots.firstSlot || ['chosen', 'claimed', 'decided'].includes(slotState(facts.slots.slotAt(slot), facts));
 
 /**
  * The state of a slot. 'hole' means that nothing is known about the slot, although a higher slot is in use. 'chosen'
- * means that a quorum has accepted a value, even if no node has learned this yet.
+ * means that a quorum has accepted a value, even if no node has learned this yet. 'claimed' is a broken node's decision
+ * that lacks its votes.
  */
-type SlotStatus = 'hole' | 'proposed' | 'accepted' | 'chosen' | 'decided';
+type SlotStatus = 'hole' | 'proposed' | 'accepted' | 'chosen' | 'claimed' | 'decided';
 
 export function slotState(slot: SlotView | null, facts: RunFacts): SlotStatus {
   // A slot that is covered by a snapshot must be decided, even if no proposal or decision is known for it.
   if (slot !== null && slot.nodesWithSnapshot.length > 0) return 'decided';
   if (slot === null || (slot.proposals.length === 0 && slot.decision === null)) return 'hole';
-  if (slot.decision !== null) return 'decided';
+  if (slot.decision !== null) return lacksVotes(slot, facts) ? 'claimed' : 'decided';
   if (slot.proposals.some((proposal) => isProposalChosen(slot, proposal, facts))) return 'chosen';
   return slot.proposals.some(({ acceptedBy }) => acceptedBy.length > 0) ? 'accepted' : 'proposed';
 }
+
+const lacksVotes = (slot: SlotView, facts: RunFacts): boolean =>
+  lacksRule(facts.cluster.preset) &&
+  seesAllVotes(facts) &&
+  shortageOfDecision(slot, configurationAtSlot(slot.slot, facts) ?? undefined) !== null;
 
 function isProposalChosen({ slot }: SlotView, { acceptedBy }: SlotProposal, facts: RunFacts): boolean {
   const configuration = configurationAtSlot(slot, facts);

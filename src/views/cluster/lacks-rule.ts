@@ -1,4 +1,5 @@
 /** What the views may say of a broken version of Paxos. */
+import type { MemberConfiguration } from '../../paxos/members.js';
 import type { Preset } from '../../schema/preset.js';
 
 /**
@@ -9,3 +10,13 @@ export const lacksRule = (preset: Pick<Preset, 'quirks'> | null): boolean => (pr
 
 /** What a node's decision makes of a value or a slot. */
 export const decidedWord = (preset: Preset | null): string => (lacksRule(preset) ? 'taken as decided' : 'decided');
+
+/**
+ * Whether a list of members names a disk on which no node of this run has started. A broken node may take such a list
+ * from an earlier cluster. It is that node's belief, and says nothing about who may vote.
+ */
+export const namesForeignDisk = ({ members }: MemberConfiguration, startedDisks: readonly string[]): boolean =>
+  members.some(({ disk }) => !startedDisks.includes(disk));
+
+export const withDisk = (disks: readonly string[], disk: string): readonly string[] =>
+  disks.includes(disk) ? disks : [...disks, disk];

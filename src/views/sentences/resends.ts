@@ -45,6 +45,11 @@ export class Resends {
     }
   }
 
+  /** A node that starts has sent nothing yet. */
+  forget(node: NodeId): void {
+    this.#bySender.delete(node);
+  }
+
   mayResend(node: NodeId): boolean {
     return this.#bySender.has(node);
   }

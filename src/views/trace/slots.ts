@@ -311,7 +311,7 @@ export function voteShortage(
 }
 
 /** Whether the slot may have had proposals that `proposals` no longer lists. */
-export const mayHaveDroppedProposals = ({ proposals }: SlotView): boolean => proposals.length === proposalsMax;
+const mayHaveDroppedProposals = ({ proposals }: SlotView): boolean => proposals.length === proposalsMax;
 
 /**
  * Returns the node that owns the ballot. `ballot.node` is a member id, which changes each time a node is added again:
@@ -356,4 +356,18 @@ export class ClientSessions {
 export function decidedBatchAt(slots: SlotsView, slot: number): string | null {
   const view = slots.slotAt(slot);
   return view?.decision == null ? null : (currentProposal(view)?.value ?? null);
+}
+
+/** What the decided value lacks in its best ballot. Null if there is no decision, or the value may be chosen. */
+export function shortageOfDecision(view: SlotView, configuration?: MemberConfiguration): VoteShortage | null {
+  const { decision, proposals } = view;
+  if (decision === null || configuration === undefined || mayHaveDroppedProposals(view)) return null;
+  let best = voteShortage([], configuration);
+  for (const { digest, acceptedBy } of proposals) {
+    if (digest !== decision.digest) continue;
+    const shortage = voteShortage(acceptedBy, configuration);
+    if (shortage === null) return null;
+    if (shortage.voters.length > (best?.voters.length ?? 0)) best = shortage;
+  }
+  return best;
 }

@@ -5,11 +5,12 @@
  */
 import { type Decree, decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { ClusterLayout } from '../../paxos/layout.js';
 import type { MemberConfiguration } from '../../paxos/members.js';
+import type { Preset } from '../../schema/preset.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { haveSameItems } from '../../collections/same-items.js';
 import { keepNewest } from '../../collections/update.js';
+import { lacksRule, namesForeignDisk, withDisk } from '../cluster/lacks-rule.js';
 import { forkInto } from './fork.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
 import { castVoteOf, readEffect, type StepEvent } from './step-events.js';
@@ -90,6 +91,9 @@ export class TurningPointFold implements TurningPoints {
   /** The configurations of a replicated log, in the order of the slots from which they are active. */
   private configurations: MemberConfiguration[] = [];
   private readonly disks = new Map<NodeId, string>();
+  private lacksRule = false;
+  /** Kept only in a broken run. */
+  private startedDisks: readonly string[] = [];
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
   /** The `decisionKey` of each value that a node of single decrees has decided without a quorum of votes. */
@@ -114,20 +118,26 @@ export class TurningPointFold implements TurningPoints {
     this.event++;
     if (record.kind === 'process') this.#foldProcess(record);
     else if (record.kind === 'decree') this.hasSeveralDecrees = true;
-    else if (record.kind === 'run') this.#startRun(record.preset.configuration);
+    else if (record.kind === 'run') this.#startRun(record.preset);
     else if (record.kind === 'step') {
       const { node, input, effects, atMs } = record;
       // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
-      if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
+      if (input.type === 'boot' && input.disk !== undefined) this.#boot(node, input.disk);
       const vote = castVoteOf(record);
       if (vote !== null) this.#foldDecreeVote(node, vote, atMs);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
   }
 
-  #startRun(configuration: ClusterLayout): void {
-    this.quorum = singleDecreeQuorums(configuration).phase2;
+  #boot(node: NodeId, disk: string): void {
+    this.disks.set(node, disk);
+    if (this.lacksRule) this.startedDisks = withDisk(this.startedDisks, disk);
+  }
+
+  #startRun(preset: Preset): void {
+    this.quorum = singleDecreeQuorums(preset.configuration).phase2;
+    this.lacksRule = lacksRule(preset);
     this.configurations = [];
     this.leader = null;
     this.votes.clear();
@@ -177,7 +187,8 @@ export class TurningPointFold implements TurningPoints {
       const quorum = this.#quorumForMember(node, decree);
       const voters = quorum === null ? null : this.#vote(node, decree, { ballot, value }, quorum);
       if (voters === null) continue;
-      this.votes.set(decree, 'chosen');
+      // A broken run may choose a second value.
+      if (!this.lacksRule) this.votes.set(decree, 'chosen');
       const last = chosen.at(-1);
       if (last !== undefined && last.decree + last.count === decree && haveSameItems(last.voters, voters)) {
         chosen[chosen.length - 1] = { ...last, count: last.count + 1 };
@@ -208,6 +219,7 @@ export class TurningPointFold implements TurningPoints {
 
   #configure(table: MemberConfiguration): void {
     if (this.configurations.some(({ number }) => number === table.number)) return;
+    if (this.lacksRule && namesForeignDisk(table, this.startedDisks)) return;
     this.configurations = [...this.configurations, table].sort((a, b) => a.number - b.number);
   }
 

@@ -41,7 +41,7 @@ test('each step of a log whose leader dies has its reason, whole at 80 columns',
   for (const sentence of [
     'r0 knows no leader, and turns c3 away',
     'c3 must ask again: r0 knows no leader',
-    'r1 and r2 learn from r0 who the members are',
+    'r1 and r2 hear from r0 who the members are',
     'slot 0 · r1 and r2 vote for put A 9 ·',
     'slot 0 · r0 proposes cas A 9 10 in slot 1',
     'r1 and r2 do not lead, and refer c3 to r0',

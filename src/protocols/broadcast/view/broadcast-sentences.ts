@@ -81,7 +81,7 @@ function bootSentences(
     ];
   if (group === 'learners') return [starts, info('prints all values again from the beginning')];
   if (group === 'acceptors' && !canVote)
-    return [starts, warning('may have forgotten promises if it was a member, so it must not vote any more')];
+    return [starts, warning('may have forgotten promises. If it was a member, it must not vote any more')];
   const held = recoveredLogWords(readDisk(recovered), ballotText);
   return held === '' ? [starts] : [starts, recoveredSentence(held)];
 }

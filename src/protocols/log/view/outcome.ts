@@ -14,7 +14,7 @@ import {
 import type { MemberConfiguration } from '../../../paxos/members.js';
 import {
   currentProposal,
-  mayHaveDroppedProposals,
+  shortageOfDecision,
   type SlotProposal,
   type SlotView,
   type VoteShortage,
@@ -61,20 +61,6 @@ const valuesOf = (proposal: SlotProposal | null): readonly string[] =>
 
 const chosenProposal = ({ proposals }: SlotView, configuration?: MemberConfiguration): SlotProposal | null =>
   (configuration && proposals.find(({ acceptedBy }) => voteShortage(acceptedBy, configuration) === null)) ?? null;
-
-/** What the decided value lacks in its best ballot. Null if there is no decision, or the value may be chosen. */
-function shortageOfDecision(view: SlotView, configuration?: MemberConfiguration): VoteShortage | null {
-  const { decision, proposals } = view;
-  if (decision === null || configuration === undefined || mayHaveDroppedProposals(view)) return null;
-  let best = voteShortage([], configuration);
-  for (const { digest, acceptedBy } of proposals) {
-    if (digest !== decision.digest) continue;
-    const shortage = voteShortage(acceptedBy, configuration);
-    if (shortage === null) return null;
-    if (shortage.voters.length > (best?.voters.length ?? 0)) best = shortage;
-  }
-  return best;
-}
 
 const shortageOutcome = (slot: number, shortage: VoteShortage): Outcome => ({
   text: `the decision in slot ${slot} has ${voteShortageText(shortage)}`,

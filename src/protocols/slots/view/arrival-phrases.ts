@@ -62,7 +62,7 @@ export function arrivalText({ message, sent }: Arrival, parties: Parties, run: S
       return `${names} ${verb('learn')} that ${from} ${opinion}`;
     }
     case 'join-reply':
-      return `${names} ${verb('learn')} from ${from} who the members are`;
+      return `${names} ${verb('hear')} from ${from} who the members are`;
     case 'slot-prepare': {
       const ballot = formatBallotIn(run, message.ballot);
       return sent?.type === 'slot-promise'

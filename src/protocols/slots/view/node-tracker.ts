@@ -9,10 +9,14 @@ import type { TypedCommand } from '../../../views/trace/typed-request.js';
 import { logSettingsOf } from '../../../paxos/layout.js';
 import { slotCountdownOf } from './timers.js';
 import { TypedCommandFold } from './typed-command.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 import { waitsAfterStep } from '../../../views/cluster/waits.js';
 
 export const createSlotTracker = (preset: Preset, learnedValues: LearnedValuesFold | null = null): NodeTracker =>
-  new SlotNodeTracker(new LogClusterFold(logSettingsOf(preset.configuration), preset.clients), learnedValues);
+  new SlotNodeTracker(
+    new LogClusterFold(logSettingsOf(preset.configuration), preset.clients, lacksRule(preset)),
+    learnedValues,
+  );
 
 class SlotNodeTracker implements NodeTracker {
   readonly admitsClients = true;

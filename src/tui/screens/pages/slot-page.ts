@@ -96,6 +96,7 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
   const { decision, firstSeenAtMs } = view;
   const word = slotState(view, facts);
   if (word === 'chosen') return 'chosen: a quorum has accepted the value, but no node knows that yet';
+  if (word === 'claimed') return 'a node takes the value as decided, but no quorum has accepted it';
   if (word === 'proposed') return 'a value is proposed, but no node has accepted it yet';
   if (word === 'accepted') return 'a value is accepted, but not yet by a quorum';
   if (word === 'decided' && decision === null)

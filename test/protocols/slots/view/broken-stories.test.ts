@@ -63,6 +63,7 @@ test.each<[BugName, string]>([
   ['counts-votes-without-digest', 'l1 takes a no-op as decided for slot 0, with 0 of the 2 votes that it needs'],
   ['unites-runs', 'p1 decides "x" for slot 0; votes: a1, a2'],
   ['decides-across-ballots', 'r2 executes "put a x" (slot 0)'],
+  ['keeps-losing-table', 'a2 may have forgotten promises. If it was a member, it must not vote any more'],
   ['reads-below-decided', 'r1 reads its empty state'],
   [
     'follower-answers-reads',
@@ -78,6 +79,10 @@ test.each([...logBugNames, ...broadcastBugNames])('no line of %s takes a node at
   const claims =
     /must propose|knows that|learns (and|that|"|a no-op)|quorum (confirms|has confirmed)|which are decided/;
   expect(logOf(traceOf(bug)).filter((line) => claims.test(line))).toEqual([]);
+});
+
+test('a restarted proposer that uses its ballot for another value resends nothing', () => {
+  expect(logOf(traceOf('reuses-round-of-unseated')).filter((line) => line.includes('resends its accept'))).toEqual([]);
 });
 
 test('the second row gives the votes of a decision that has too few, and leaves the slot open', () => {

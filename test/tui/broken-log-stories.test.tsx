@@ -1,0 +1,65 @@
+/** What the dashboard shows at the telling step of a broken log or broadcast. */
+// @module-tag slow
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import { openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
+import type { BugName } from '../../src/paxos/bugs.js';
+import { slotState } from '../../src/tui/panes/slot-pane.js';
+import { hasLostVote } from '../../src/views/trace/node-view.js';
+import { installation, showGuided } from './guided-run.js';
+import { headerRows } from './scene.js';
+
+/** `step` is the N of "N of M". */
+async function storyAt(bug: BugName, step: number) {
+  const { store, press, guide } = await showGuided(await openBrokenVersion(bug, installation), 240, 60);
+  for (let shown = 1; shown < step; shown++) press('right');
+  store.refreshScreen();
+  const { state, facts } = store;
+  const [firstRow, secondRow] = headerRows(state, facts, 2).map((row) => stripVTControlCharacters(row).trim());
+  return { facts, firstRow, secondRow, caption: guide.steps[step - 1]?.text, [Symbol.dispose]: () => store.close() };
+}
+
+test.each<[BugName, number, string]>([
+  ['counts-refusals', 8, 'r0 takes "put a 1" as decided for slot 0, with 1 of the 2 votes that it needs'],
+  ['believes-any-table', 7, 'Slot 0 is CHOSEN: a1 and a2 accepted "x"'],
+  ['unites-runs', 12, 'Slot 0 is CHOSEN: a1 and a2 accepted "x"'],
+  ['heeds-unseated-proposers', 16, 'Slot 0 is CHOSEN: a1 and a3 accepted "no-op"'],
+])('the caption of %s at step %i says: %s', async (bug, step, text) => {
+  using story = await storyAt(bug, step);
+  expect(story.caption).toContain(text);
+});
+
+test.each<[BugName, number]>([
+  ['believes-any-table', 7],
+  ['unites-runs', 12],
+])('in %s, a list of members from an earlier cluster makes no acceptor look wiped', async (bug, step) => {
+  using story = await storyAt(bug, step);
+  const { cluster } = story.facts;
+  expect([...cluster.nodes.values()].filter((node) => hasLostVote(node, cluster))).toEqual([]);
+});
+
+test.each<[BugName, number]>([
+  ['believes-any-run', 4],
+  ['heeds-unseated-proposers', 16],
+  ['unites-runs', 18],
+])('%s is not called safe at step %i, which follows from a forged message', async (bug, step) => {
+  using story = await storyAt(bug, step);
+  expect(story.firstRow).toMatch(/^checking/);
+});
+
+test.each<[BugName, number, string]>([
+  ['recomputes-batch', 13, 'ballot 1.r0 is used for two values'],
+  ['founds-alone', 8, 'was used too early'],
+  ['counts-refusals', 10, 'only 1 member accepted that value'],
+])('the second row of %s names the violation at step %i, which brings no other news', async (bug, step, text) => {
+  using story = await storyAt(bug, step);
+  expect(story.secondRow).toContain(text);
+});
+
+test.each<[BugName, number, string]>([
+  ['counts-refusals', 8, 'claimed'],
+  ['executes-again', 7, 'decided'],
+])('the state of slot 0 in %s at step %i is %s', async (bug, step, word) => {
+  using story = await storyAt(bug, step);
+  expect(slotState(story.facts.slots.slotAt(0), story.facts)).toBe(word);
+});
