@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
 import type { BugName } from '../../src/paxos/bugs.js';
 import { slotState } from '../../src/tui/panes/slot-pane.js';
+import { hindrances } from '../../src/tui/picture/hindrance.js';
 import { hasLostVote } from '../../src/views/trace/node-view.js';
 import { installation, showGuided } from './guided-run.js';
 import { headerRows } from './scene.js';
@@ -36,6 +37,7 @@ test.each<[BugName, number]>([
   using story = await storyAt(bug, step);
   const { cluster } = story.facts;
   expect([...cluster.nodes.values()].filter((node) => hasLostVote(node, cluster))).toEqual([]);
+  expect(hindrances(story.facts)).toEqual([]);
 });
 
 test.each<[BugName, number]>([
