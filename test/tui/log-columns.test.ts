@@ -190,6 +190,7 @@ test.each([
 
 test('a row at the edge of the page has the lines of all nodes', async () => {
   const log = open(replicas, 80, 11);
+  await log.command('level debug');
   await log.press('O', 'f', ...'starts|cannot', 'enter', 'g');
   expect(log.body().join('\n')).toMatch(/starts.*starts.*starts.*\n.*cannot.*cannot.*cannot/);
 });

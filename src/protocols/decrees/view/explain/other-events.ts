@@ -295,7 +295,7 @@ function lossConsequence(type: string, from: string, to: string): string {
     case 'rejected':
       return `So ${to} will not hear of the higher ballot, and will try again later`;
     case 'decision':
-      return `${to} can ask for the decision later`;
+      return `That undoes no decision, and ${to} can ask for it later`;
     case 'query':
       return `${from} will ask for the decision again later`;
     default:
