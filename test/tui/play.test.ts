@@ -446,3 +446,10 @@ test.each(['forgets-promise', 'promise-omits-accepted', 'accepts-below-promise']
     expect(screen.join('\n')).not.toContain(bug);
   },
 );
+
+test("p on a page opens the playground's prompt", () => {
+  const hand = new Hand(playgroundOf(fiveFriends)).press('p\r:deliver everything\ry');
+  expect(hand.store.state.overlay?.type).toBe('certificate');
+  hand.press('p\u0015q X\r');
+  expect(hand.commands.at(-1)).toMatch(/^propose Amy .*value=q X/);
+});

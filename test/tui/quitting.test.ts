@@ -142,3 +142,16 @@ test('the wait for the evidence of a run ends with that run', async () => {
   vi.advanceTimersByTime(1_000);
   expect(vi.getTimerCount()).toBe(0);
 });
+
+test('the evidence of a recording waits until a prompt is closed', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const end = { ...broken.at(-1), kind: 'end', node: null, reason: 'the end' } as TraceRecord;
+  const { store } = open([...broken, end], [], { showsEvidence: true });
+  store.handleKeyPresses([{ type: 'key', name: 'p', text: 'p' }]);
+  vi.advanceTimersByTime(1_000);
+  expect(store.state).toMatchObject({ overlay: { type: 'input' }, evidence: null });
+  store.handleKeyPresses([{ type: 'key', name: 'esc', text: null }]);
+  vi.advanceTimersByTime(1_000);
+  expect(store.state.evidence).not.toBeNull();
+});

@@ -4,7 +4,7 @@ import { nodeId } from '../../src/paxos/ballot.js';
 import { reduce } from '../../src/tui/reduce.js';
 import type { RunFacts } from '../../src/tui/state/facts.js';
 import type { State } from '../../src/tui/state/state.js';
-import { factsOf, feedAt, feedOf, footerRows, press, stateAt } from './scene.js';
+import { factsOf, feedAt, feedOf, footerRows, presetPlace, press, stateAt } from './scene.js';
 import { openDashboard } from './simulated-dashboard.js';
 
 let facts: RunFacts;
@@ -75,4 +75,31 @@ test('a value that was refused can be recalled once a client runs again', async 
   await type('p', 'up', 'enter');
   await pass(5_000);
   expect(store.facts.cluster.typedValue?.value).toBe('put X 1');
+});
+
+describe.each([
+  ['p', 'propose'],
+  ['l', 'node-loss'],
+  ['L', 'all-loss'],
+])('%s opens its prompt', (key, purpose) => {
+  test.each([
+    ["on a node's page", 'enter'],
+    ['on the page that explains a decision', 'y'],
+    ['in the faults panel', 'B'],
+    ['among the held messages', 'h'],
+  ])('%s', (_name, pageKey) => {
+    const onPage = press(run, facts, pageKey).state;
+    expect(onPage.overlay).not.toBeNull();
+    const { state, commands } = press(onPage, facts, key, ...'get X');
+    expect(commands).toEqual([]);
+    expect(state.overlay).toMatchObject({ type: 'input', purpose, text: 'get X' });
+  });
+});
+
+test('a prompt stays open while its run ends and the next one opens', () => {
+  let { state } = press(run, facts, 'p', ...'put');
+  const to = presetPlace('run2');
+  for (const action of [{ type: 'closing', stage: 'stopping' }, { type: 'opening', to }, { type: 'opened' }] as const)
+    state = reduce(state, action, facts).state;
+  expect(press(state, facts, ...' X')).toMatchObject({ commands: [], state: { overlay: { text: 'put X' } } });
 });

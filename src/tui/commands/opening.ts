@@ -151,7 +151,8 @@ function showEvidenceOnceRead(context: CommandContext): void {
   const { store, run } = context;
   const timer = setInterval(() => {
     if (context.run !== run) return clearInterval(timer);
-    if (isReading(store.facts) || store.facts.endReason === null) return;
+    // The evidence would close a prompt, and the rest of the text would act as keys.
+    if (isReading(store.facts) || store.facts.endReason === null || store.state.overlay?.type === 'input') return;
     clearInterval(timer);
     store.dispatch({
       type: 'key',
