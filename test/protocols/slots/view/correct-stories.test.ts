@@ -162,11 +162,25 @@ test('a redirect does not make its replica the leader, in the diagram or the sec
   expect(rowFor(0)).toBe('c3 hears from r1 that r0 leads');
 });
 
+/** For each slot, how many of its commands are new, and the lower slots that have the others. */
+function repeatsAmong(batches: ReadonlyMap<number, string>) {
+  const slotsByCommand = new Map<string, readonly number[]>();
+  const newCounts = new Map<number, number>();
+  const repeatedSlots = new Map<number, readonly number[]>();
+  for (const [slot, batch] of [...batches].sort(([one], [other]) => one - other)) {
+    const keys = (commandsOf(batch) ?? []).map(({ session, sequence }) => `${session} ${sequence}`);
+    newCounts.set(slot, keys.filter((key) => !slotsByCommand.has(key)).length);
+    repeatedSlots.set(slot, keys.flatMap((key) => slotsByCommand.get(key) ?? []));
+    for (const key of keys) slotsByCommand.set(key, [...(slotsByCommand.get(key) ?? []), slot]);
+  }
+  return { newCounts, repeatedSlots };
+}
+
 /** Compares the lines with the raw effects. Returns how many lines it has checked, of each kind. */
 function recount(records: readonly TraceRecord[]) {
   const [run] = records;
   if (run?.kind !== 'run') return expect.fail('no run');
-  const checked = { leaders: 0, candidates: 0, executions: 0, repeats: 0 };
+  const checked = { leaders: 0, candidates: 0, executions: 0, repeats: 0, notes: 0 };
   const wonAt = new Map<string, number>();
   const batches = new Map<number, string>();
   const { ballotText } = wordingOf(run.preset.configuration);
@@ -176,13 +190,7 @@ function recount(records: readonly TraceRecord[]) {
       if (effect.type === 'adopted' && !wonAt.has(ballotText(effect.ballot)))
         wonAt.set(ballotText(effect.ballot), index + 1);
     }
-  const seen = new Set<string>();
-  const newCounts = new Map<number, number>();
-  for (let slot = 0; batches.has(slot); slot++) {
-    const before = seen.size;
-    for (const { session, sequence } of commandsOf(batches.get(slot) ?? '') ?? []) seen.add(`${session} ${sequence}`);
-    newCounts.set(slot, seen.size - before);
-  }
+  const { newCounts, repeatedSlots } = repeatsAmong(batches);
   for (const line of linesOf(records, 'debug')) {
     const { text, event } = line;
     const followed = /^follows the leader \w+ \(ballot (.+)\)/.exec(text)?.[1];
@@ -192,6 +200,11 @@ function recount(records: readonly TraceRecord[]) {
     }
     if (text.startsWith('counts on')) checked.candidates++;
     expect(text).not.toMatch(/(:|says that) [rp]\d+ leads/);
+    const earlier = /already decided in slot (\d+), not executed again/.exec(text)?.[1];
+    if (earlier !== undefined) {
+      expect(repeatedSlots.get(line.decree ?? -1), text).toContain(Number(earlier));
+      checked.notes++;
+    }
     const [, verb, count = '1'] = /^(?:learns and )?(executes|skips) (?:(\d+) |").*\(slot \d+\)/.exec(text) ?? [];
     if (verb === undefined) continue;
     expect(verb === 'skips' ? 0 : Number(count), text).toBe(newCounts.get(line.decree ?? decreeNumber(0)));
@@ -201,9 +214,9 @@ function recount(records: readonly TraceRecord[]) {
 }
 
 test.each([
-  ['replicas', ['leaders', 'executions', 'repeats']],
-  ['multicast', ['leaders', 'candidates']],
-] as const)('with loss and crashes, the lines of %s agree with a recount', async (name, kinds) => {
+  ['replicas', [], ['leaders', 'executions', 'repeats', 'notes']],
+  ['multicast', ['broadcast.batch=3'], ['leaders', 'candidates', 'notes']],
+] as const)('with loss, crashes and repeats, the lines of %s agree with a recount', async (name, overrides, kinds) => {
   const counts = [];
   for (let seed = 1; seed <= 4; seed++) {
     const [first, second] = (await presetWith(name, [])).configuration.proposers;
@@ -214,7 +227,7 @@ test.each([
       [35_000, { type: 'restart', node: first ?? r0, wipe: false }],
       [45_000, { type: 'kill', node: second ?? nodeId(1) }],
     ] as const;
-    counts.push(recount(await recordsOf(name, { seed, untilMs: 80_000, requests })));
+    counts.push(recount(await recordsOf(name, { seed, untilMs: 80_000, overrides, requests })));
   }
   for (const kind of kinds)
     expect(
