@@ -28,7 +28,7 @@ export class PlanSentences {
     if (record.kind === 'run') return [...told, ...missingQuorumSentences(record.preset.configuration)];
     if (record.kind === 'process') {
       this.#foldProcess(record);
-      return this.#isUntoldLateStart(record) ? [...told, info('starts late, as planned in the preset')] : told;
+      return this.#isUntoldLateStart(record) ? [...told, info('starts late')] : told;
     }
     const sentences = record.kind === 'step' ? this.#withFirstProposal(record, told) : told;
     return this.skips?.fold(record) ? withSkip(sentences, this.skips.slot) : sentences;
@@ -50,7 +50,7 @@ export class PlanSentences {
     this.#plan(subject, { crashes, countsFromStart: false });
   }
 
-  /** A run of real processes has a note for each planned entry. */
+  /** A run of real processes has a note for each planned entry. A simulation does not record who starts a node. */
   #isUntoldLateStart({ subject, subjectIncarnation, event }: ProcessRecord): boolean {
     if (event.type !== 'ready' || subjectIncarnation > 1 || !isSimulatedRun(this.run)) return false;
     return nodesStartedLater(this.run.preset).has(subject);

@@ -6,6 +6,7 @@ import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createEventLog } from '../../../src/views/sentences/event-log.js';
 import { textWithSubject } from '../../../src/views/sentences/sentence.js';
 import { recordsOf } from '../../tui/picture/runs.js';
+import { presetNamed } from '../../tui/scene.js';
 
 /** The lines that both a printed log and the dashboard's summary show. */
 function newsOf(records: readonly TraceRecord[]): string[] {
@@ -113,7 +114,12 @@ test.each([
 
 test('a simulation tells of a late start', async () => {
   const overrides = ['faults=[{at: 10ms, start: l2}]'];
-  expect(await linesOf('multicast-catch-up', /starts late/, overrides, 1_000)).toEqual([
-    'l2 starts late, as planned in the preset',
-  ]);
+  expect(await linesOf('multicast-catch-up', /starts late/, overrides, 1_000)).toEqual(['l2 starts late']);
+});
+
+test('a start by hand is not told as a part of the plan', async () => {
+  const [, l2 = expect.fail('no second learner')] = (await presetNamed('multicast-catch-up')).configuration.learners;
+  const requests = [[10, { type: 'restart', node: l2, wipe: false }]] as const;
+  const lines = newsOf(await recordsOf('multicast-catch-up', { untilMs: 1_000, requests }));
+  expect(lines.filter((line) => line.startsWith('l2 starts'))).toEqual(['l2 starts late']);
 });
