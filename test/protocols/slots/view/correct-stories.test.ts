@@ -170,7 +170,10 @@ function repeatsAmong(batches: ReadonlyMap<number, string>) {
   for (const [slot, batch] of [...batches].sort(([one], [other]) => one - other)) {
     const keys = (commandsOf(batch) ?? []).map(({ session, sequence }) => `${session} ${sequence}`);
     newCounts.set(slot, keys.filter((key) => !slotsByCommand.has(key)).length);
-    repeatedSlots.set(slot, keys.flatMap((key) => slotsByCommand.get(key) ?? []));
+    repeatedSlots.set(
+      slot,
+      keys.flatMap((key) => slotsByCommand.get(key) ?? []),
+    );
     for (const key of keys) slotsByCommand.set(key, [...(slotsByCommand.get(key) ?? []), slot]);
   }
   return { newCounts, repeatedSlots };
