@@ -80,7 +80,9 @@ describe('y explains the slot of the selected line, in the list and on its page'
     const slots = new Set<string>();
     for (let count = 0; count < 120; count++) {
       const text = user.store.panes.eventLog.chosen?.text ?? '';
-      const [slot, other] = [...text.matchAll(/(?<!from |after )\bslots? (\d+)(?![\d-])/g)].map((match) => match[1] ?? '');
+      const [slot, other] = [...text.matchAll(/(?<!from |after )\bslots? (\d+)(?![\d-])/g)].map(
+        (match) => match[1] ?? '',
+      );
       if (slot !== undefined && other === undefined) {
         if (user.store.facts.selectedLine?.decree == null) wrong.push(`no slot: ${text}`);
         const decree = await explained(user, count % 2 === 0 ? ['y'] : ['enter', 'y']);
