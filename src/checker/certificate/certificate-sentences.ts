@@ -257,7 +257,7 @@ function proposalText(
   }
   const counted = promises.filter(({ discountReason }) => discountReason === undefined).map(({ report }) => report);
   const isShort = counted.length < quorum.phase1;
-  if ((isShort && hasGap === true) || (promises.length === 0 && commands !== undefined))
+  if (hasGap === true || (promises.length === 0 && commands !== undefined))
     return `${proposed}; the recording does not show which promises ${proposer} had received`;
   if (promises.length === 0) return `${proposed} without having received any promise for this ballot`;
   const senders = formatList(promises.map(({ acceptor }) => names.nodeLabel(acceptor)));

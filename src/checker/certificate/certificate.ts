@@ -43,7 +43,7 @@ export type ProposalOrigin = {
   readonly adoptedFrom: Ballot | null;
   /** Set if the ballot had already been used for this other value. */
   readonly earlierValue?: string;
-  /** Set if records of the proposer are missing, so that it may have received more promises. */
+  /** Set if these promises are too few, but records of the proposer are missing. */
   readonly hasGap?: true;
 };
 
@@ -238,9 +238,11 @@ export class DecisionCertifier {
       firstWithQuorum(castVotes(events), value, quorum.phase2);
     if (chosen === null) return null;
     const { votes, discounted } = this.#judged(events, events.proposal(chosen));
+    const mayLackPromises = ({ ballot, promises }: ProposalOrigin): boolean =>
+      promises.filter(({ discountReason }) => discountReason === undefined).length < quorum.phase1 &&
+      this.#nodesWithGap.has(nodeOfMemberId(ballot.node));
     const chain = adoptionChainOf(events, chosen).map(
-      (link): ProposalOrigin =>
-        this.#nodesWithGap.has(nodeOfMemberId(link.ballot.node)) ? { ...link, hasGap: true } : link,
+      (link): ProposalOrigin => (mayLackPromises(link) ? { ...link, hasGap: true } : link),
     );
     const request = requestOf(events, value, chain);
     const commands = this.#fold?.callsOf?.(value);
