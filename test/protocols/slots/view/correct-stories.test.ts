@@ -21,6 +21,7 @@ import { load, recordsOf } from '../../../tui/picture/runs.js';
 import { factsOf, feedOf, headline, presetWith, steppedTo } from '../../../tui/scene.js';
 import { batch, LogScript, r0, slotOf } from '../../../views/log-script.js';
 import { b } from '../../../checker/trace-script.js';
+import { isFuzzing, testSeeds } from '../../../seeds.js';
 
 function linesOf(records: readonly TraceRecord[], level: SentenceLevel = 'info') {
   let log = createEventLog(Number.POSITIVE_INFINITY);
@@ -221,7 +222,7 @@ test.each([
   ['multicast', ['broadcast.batch=3'], ['leaders', 'candidates', 'notes']],
 ] as const)('with loss, crashes and repeats, the lines of %s agree with a recount', async (name, overrides, kinds) => {
   const counts = [];
-  for (let seed = 1; seed <= 4; seed++) {
+  for (const seed of testSeeds(4)) {
     const [first, second] = (await presetWith(name, [])).configuration.proposers;
     const requests = [
       [0, { type: 'loss', node: null, lossRatio: name === 'multicast' && seed % 2 === 1 ? 0.5 : 0.25 }],
@@ -232,7 +233,7 @@ test.each([
     ] as const;
     counts.push(recount(await recordsOf(name, { seed, untilMs: 80_000, overrides, requests })));
   }
-  for (const kind of kinds)
+  for (const kind of isFuzzing ? [] : kinds)
     expect(
       counts.some((each) => each[kind] > 0),
       kind,
