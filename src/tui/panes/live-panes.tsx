@@ -193,7 +193,7 @@ export function panePageRows(layout: Layout, pane: LivePane): number {
 }
 
 // The event log, messages, slots and diagram change with every trace record. Ink (React for terminals) is too slow for
-// that, so we paint these panes ourselves. On a 120x40 screen, we need 0.4 ms of CPU time, and Ink needs 15 ms.
+// that, so we paint these panes ourselves. Ink 8 takes 3.5 ms of CPU time for a screen of log lines at 120x40.
 //
 // Ink draws one placeholder row in place of the panes. `ScreenCanvas` replaces the placeholder with our rows. It does
 // so after every Ink frame, and whenever new records arrive between frames.
