@@ -18,14 +18,14 @@ function submit(name: string, code: string, mode = 0o755): string {
 const paxosWith = (bug: string): string => `process.argv.push('${bug}'); await import('${student}');`;
 
 /** A node that runs `onPropose` for each request. `decide(value)` answers it. */
-const nodeWith = (onPropose: string): string => `
+const nodeWith = (onPropose: string, onInit = ''): string => `
   let decided;
   require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
     const { src, dest, body } = JSON.parse(line);
     const reply = (answer) =>
       console.log(JSON.stringify({ src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } }));
     const decide = (value) => reply({ type: 'propose_ok', value });
-    if (body.type === 'init') { decided = undefined; reply({ type: 'init_ok' }); } else { ${onPropose} }
+    if (body.type === 'init') { decided = undefined; ${onInit} reply({ type: 'init_ok' }); } else { ${onPropose} }
   });`;
 const forgetful = nodeWith('decide(decided ??= body.value)');
 
@@ -127,8 +127,9 @@ test.concurrent('a string in a file beside the script is wrong, with the hint ab
 });
 
 test('a flood is refused, in a search and in a replay', async () => {
-  const beats = `JSON.stringify({ src: dest, dest, body: { type: 'beat' } }).concat('\\n').repeat(1_000)`;
-  const file = submit('flood.cjs', nodeWith(`const beat = () => process.stdout.write(${beats}, beat); beat();`));
+  // The search waits for `init_ok`, so it reads all that comes before, however busy the machine is.
+  const beats = `JSON.stringify({ src: dest, dest, body: { type: 'beat' } }).concat('\\n').repeat(101_000)`;
+  const file = submit('flood.cjs', nodeWith('', `process.stdout.write(${beats});`));
   const refusal = { code: 3, stderr: expect.stringContaining('more than 100,000 messages were in flight') };
   expect(await run('hunt', '--bin', file, '--node-count', '1')).toMatchObject(refusal);
   const steps = [
