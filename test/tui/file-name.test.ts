@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { PlayState } from '../../src/schema/playground.js';
 import { parseCommand } from '../../src/tui/keys/command-line.js';
 import { typedName } from '../../src/tui/keys/file-name.js';
-import { parsePlayInput } from '../../src/tui/keys/play-input.js';
+import { inputFormOf } from '../../src/tui/keys/input-keys.js';
 import { emptySearchLine, type InputPurpose, type ParsedCommand, type PlayView } from '../../src/tui/state/state.js';
 import { factsOf, feedAt, stateAt } from './scene.js';
 
@@ -15,8 +15,9 @@ const playState = { commandVerbs: [], friends: [] } as unknown as PlayState;
 const resultOf = (parsed: ParsedCommand) =>
   parsed.ok ? (parsed.effect?.(state, facts) ?? parsed).commands[0] : parsed.reason;
 const command = (text: string) => resultOf(parseCommand(text, state, facts));
+const playing = { ...state, playView: { selected: { friends: 0 } } as PlayView };
 const inPlayground = (purpose: InputPurpose, text: string) =>
-  resultOf(parsePlayInput({ ...emptySearchLine, purpose, text }, {} as PlayView, playState, state, facts));
+  resultOf(inputFormOf({ ...emptySearchLine, purpose }, playing, { ...facts, playState }).parse(text, state, facts));
 
 test.each([
   ['~/a.x', `${homedir()}/a.x`],

@@ -1,7 +1,8 @@
 /** Keys that arrive in one chunk, before the screen or the trace shows what the first of them did. */
 import { describe, expect, test } from 'vitest';
 import { requestRejected, type Session, type SessionRequest } from '../../src/schema/session.js';
-import { inputForms } from '../../src/tui/keys/input-keys.js';
+import { inputFormOf } from '../../src/tui/keys/input-keys.js';
+import { emptySearchLine } from '../../src/tui/state/state.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
 import { asMerged } from './as-merged.js';
 import { openDashboard } from './simulated-dashboard.js';
@@ -69,7 +70,8 @@ test.each([
 
 test('the prompt for a loss says what Enter does', async () => {
   const { send, pass, store } = await openSlowDashboard();
-  const hint = () => inputForms['all-loss'].hint('', store.state, store.facts);
+  const line = { ...emptySearchLine, purpose: 'all-loss' } as const;
+  const hint = () => inputFormOf(line, store.state, store.facts).hint('', store.state, store.facts);
   expect(hint()).toMatch(/^Enter sets 30 %/);
   await send('L10\r');
   await pass(1_000);

@@ -1,11 +1,15 @@
 /** Text that is meant for a prompt never acts as keys, even if the prompt cannot be used. */
 import { beforeAll, describe, expect, test } from 'vitest';
+import { defaultOptions } from '../../src/cli/basics/run-options.js';
+import { createTargetOpener } from '../../src/cli/dashboard/dashboard-targets.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { reduce } from '../../src/tui/reduce.js';
 import type { RunFacts } from '../../src/tui/state/facts.js';
-import type { State } from '../../src/tui/state/state.js';
+import type { HomeTarget } from '../../src/tui/state/menu.js';
+import type { Action, State } from '../../src/tui/state/state.js';
+import { installation } from './guided-run.js';
 import { factsOf, feedAt, feedOf, footerRows, presetPlace, press, stateAt } from './scene.js';
-import { openDashboard } from './simulated-dashboard.js';
+import { openDashboard, openDashboardOn } from './simulated-dashboard.js';
 
 let facts: RunFacts;
 const run = stateAt(80, 24, { selected: nodeId(3) });
@@ -16,7 +20,7 @@ beforeAll(async () => {
 });
 
 function expectRefusal(from: State, known: RunFacts, key: string, reason: string): void {
-  const typed = press(from, known, key, ...'put X 1');
+  const typed = press(from, known, key, 'ctrl-u', ...'put X 1');
   expect(typed.commands).toEqual([]);
   expect(typed.state).toMatchObject({ atEvent: from.atEvent, overlay: { type: 'input', text: 'put X 1' } });
   expect(footer(typed.state, known)).toContain(reason);
@@ -96,10 +100,47 @@ describe.each([
   });
 });
 
-test('a prompt stays open while its run ends and the next one opens', () => {
+const closing = { type: 'closing', stage: 'stopping' } as const;
+const opening = { type: 'opening', to: presetPlace('run2') } as const;
+
+test.each<[string, readonly Action[]]>([
+  ['its run ends and the next one opens', [closing, opening, { type: 'opened' }]],
+  ['its run ends and the playground opens', [closing, opening, { type: 'play-opened' }]],
+  ['the next run fails to open', [closing, opening, { type: 'left' }]],
+  ['another branch opens', [{ type: 'branched', text: '', undoableChanges: [] }]],
+])('a prompt stays open while %s', (_name, actions) => {
   let { state } = press(run, facts, 'p', ...'put');
-  const to = presetPlace('run2');
-  for (const action of [{ type: 'closing', stage: 'stopping' }, { type: 'opening', to }, { type: 'opened' }] as const)
-    state = reduce(state, action, facts).state;
+  for (const action of actions) state = reduce(state, action, facts).state;
   expect(press(state, facts, ...' X')).toMatchObject({ commands: [], state: { overlay: { text: 'put X' } } });
+  expect(footer(state, facts)).toContain('put');
+});
+
+const openTarget = (to: HomeTarget) =>
+  openDashboardOn('', () => createTargetOpener(null, { ...defaultOptions, seed: '7' }, installation).open(to));
+
+test.each(['l', 'L'])('%s in the playground says how to lose a message there', async (key) => {
+  const { store, type } = await openTarget({ type: 'play', scenario: null });
+  await type('p', 'enter', key);
+  expect(footer(store.state, store.facts)).toMatch(/^ ?Loss /);
+  await type('esc');
+  expectRefusal(store.state, store.facts, key, 'To lose a message, select it and press x.');
+  const inFlight = () => store.facts.playState?.messages.length ?? 0;
+  const before = inFlight();
+  await type('down', 'x');
+  expect(inFlight()).toBe(before - 1);
+});
+
+test.each<[string, HomeTarget, readonly string[]]>([
+  ['a run', { type: 'preset', name: 'run3', isSimulated: true }, ['Q']],
+  ['the playground', { type: 'play', scenario: null }, ['p', 'enter', 'Q']],
+  ['a practice', { type: 'step', name: 'practice' }, []],
+])('no text answers a question of %s', async (_name, to, keys) => {
+  const { store, type } = await openTarget(to);
+  await type(...keys);
+  for (let step = 0; step < 30 && store.state.quiz?.question == null; step++) await type('right');
+  const { quiz } = store.state;
+  expect(quiz?.question).toBeTruthy();
+  for (const key of ['p', 'l', 'L']) expectRefusal(store.state, store.facts, key, 'end the questions first');
+  await type('p', ...'put X 1', 'esc');
+  expect(store.state).toMatchObject({ overlay: null, quiz });
 });

@@ -29,10 +29,12 @@ import {
 } from '../state/state.js';
 import type { Direction } from '../state/list-window.js';
 import { chosenEntry, isSearching, moveChosenEntry } from '../state/menu.js';
-import { type KeySection, mayControl, usualLossRatio } from './key-row.js';
+import { type InputForm, type KeySection, mayControl, usualLossRatio } from './key-row.js';
 import { openChosenEntry } from './program-keys.js';
 import { askForScenarioFile, maySavePlay } from './play-keys.js';
-import { parsePlayInput, playCommandCompletions } from './play-input.js';
+import { playCommandCompletions, playInputForms } from './play-input.js';
+import { parseFileName, typedWords } from './file-name.js';
+import { ownCommand } from '../../system/own-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
@@ -121,17 +123,14 @@ function recallInput(direction: Direction): KeyEffect {
  * cannot be used closes, and only its history keeps the text.
  */
 function submitInput(state: State, facts: RunFacts): Transition {
-  const { overlay, playView } = state;
+  const { overlay } = state;
   if (overlay?.type !== 'input') return transitionTo(state);
   const refusal = overlay.whyUnavailable?.(state, facts) ?? null;
   if (refusal !== null) {
     const closed = { ...state, inputHistory: addToInputHistory(state, overlay), overlay: overlay.pageBehind };
     return transitionTo(withFooterNotice(closed, refusal, 'warning'));
   }
-  const parsed =
-    playView === null || facts.playState === null
-      ? inputForms[overlay.purpose].parse(overlay.text, state, facts)
-      : parsePlayInput(overlay, playView, facts.playState, state, facts);
+  const parsed = inputFormOf(overlay, state, facts).parse(overlay.text, state, facts);
   if (!parsed.ok) return transitionTo({ ...state, overlay: { ...overlay, problem: parsed.reason } });
   const { commands, settings = {}, effect } = parsed;
   // The faults panel would hide what the fault does.
@@ -143,12 +142,10 @@ function submitInput(state: State, facts: RunFacts): Transition {
   return effect === undefined ? transitionTo(accepted, ...commands) : effect(accepted, facts);
 }
 
-/** An input line: its prompt, the hint below the line, and the effect of Enter. */
-type InputForm = {
-  prompt(state: State, facts: RunFacts): string;
-  hint(text: string, state: State, facts: RunFacts): string;
-  parse(text: string, state: State, facts: RunFacts): ParsedCommand;
-};
+export function inputFormOf(line: InputLine, state: State, { playState }: RunFacts): InputForm {
+  const own = state.playView === null || playState === null ? {} : playInputForms(line, state.playView, playState);
+  return own[line.purpose] ?? inputForms[line.purpose];
+}
 
 const lossForm = (
   prompt: InputForm['prompt'],
@@ -177,8 +174,7 @@ const lossForm = (
   },
 });
 
-/** The text prompts of the run screen and the home screen. The playground has its own prompts. */
-export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
+const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
   propose: {
     prompt: (state, facts) => protocolScreenOf(facts).inputPrompt(state, facts),
     hint: (text, state, facts) => protocolScreenOf(facts).inputHint(text, state, facts),
@@ -249,8 +245,15 @@ export const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
       );
     },
   },
-  // A stub: only the playground opens this prompt, and play-input.ts handles it.
-  'scenario-file': { prompt: () => 'Save as:', hint: () => '', parse: () => parsedCommands() },
+  'scenario-file': {
+    prompt: () => 'Save as:',
+    hint: () =>
+      `Type a file name. To replay your moves later, run "${ownCommand} play FILE" or "${ownCommand} scenario FILE".`,
+    parse: (text) =>
+      text.trim() === ''
+        ? parsedCommands()
+        : parseFileName(typedWords(text), (name) => parsedCommands({ type: 'save-scenario', name })),
+  },
 };
 
 /** Examples of commands that are valid on the current screen. */

@@ -1,70 +1,59 @@
-/**
- * The playground's input lines. They take a value to propose, a file name, a scenario command or a dashboard command.
- */
+/** The playground's input lines. They take a value to propose, a scenario command or a dashboard command. */
 import type { PlayState } from '../../schema/playground.js';
 import { requestRejected } from '../../schema/session.js';
 import { parseCommand } from './command-line.js';
 import { isOffered, verbOf } from './command-row.js';
 import { openCommands } from './open-commands.js';
-import { parseFileName, typedWords } from './file-name.js';
+import { typedWords } from './file-name.js';
+import type { InputForm } from './key-row.js';
 import {
   type InputLine,
   type InputPurpose,
   type ParsedCommand,
   parsedCommands,
   type PlayView,
-  type State,
 } from '../state/state.js';
-import type { RunFacts } from '../state/facts.js';
 import { withFreshRound } from '../../views/words/play-words.js';
-import { ownCommand } from '../../system/own-command.js';
 
-const selectedPlayNodeName = (playView: PlayView, { friends }: PlayState): string =>
-  friends[playView.selected.friends]?.name ?? '';
-
-export function playInputPrompt(purpose: InputPurpose, playView: PlayView, playState: PlayState): string {
-  if (purpose === 'propose') return `${selectedPlayNodeName(playView, playState)} proposes:`;
-  return purpose === 'scenario-file' ? 'Save as:' : ':';
-}
-
-export function playInputHint(purpose: InputPurpose): string {
-  if (purpose === 'propose') return 'Type the value to propose, and press Enter. ctrl-u clears the line; Esc cancels.';
-  if (purpose === 'scenario-file')
-    return (
-      'Type a file name. To replay your moves later, ' +
-      `run "${ownCommand} play FILE" or "${ownCommand} scenario FILE".`
-    );
-  return 'Type a command, such as "deliver all prepare", "state Amy" or "home". Tab completes a word.';
-}
-
-export function parsePlayInput(
+/** The prompts that differ in the playground. */
+export function playInputForms(
   inputLine: InputLine,
   playView: PlayView,
   playState: PlayState,
-  state: State,
-  facts: RunFacts,
-): ParsedCommand {
-  const text = inputLine.text.trim().replace(/\s+/g, ' ');
-  if (text === '') return parsedCommands();
-  if (inputLine.purpose === 'scenario-file')
-    return parseFileName(typedWords(inputLine.text), (name) => parsedCommands({ type: 'save-scenario', name }));
-  if (inputLine.purpose === 'command' && isDashboardCommand(text, playState))
-    return parseCommand(inputLine.text, state, facts);
-  // A move is a line of a scenario, which is read word by word.
-  if (typedWords(inputLine.text).some((word) => /\s\s/.test(word)))
-    return requestRejected('A value in the playground cannot have several spaces in a row. Type one space.');
-  if (inputLine.purpose === 'propose') {
-    if (/ \w+=/.test(text))
-      return requestRejected('This value cannot be used, because it contains "=". Type it without the "=".');
-    return parsedCommands({
-      type: 'play',
-      command: withFreshRound(`propose ${selectedPlayNodeName(playView, playState)} value=${text}`, playState),
-      inputLine,
-    });
-  }
-  const answer = /^answer (.+)$/.exec(text)?.[1];
-  if (answer !== undefined) return parsedCommands({ type: 'answer', text: answer });
-  return parsedCommands({ type: 'play', command: text, inputLine });
+): { readonly [purpose in InputPurpose]?: InputForm } {
+  const proposer = playState.friends[playView.selected.friends]?.name ?? '';
+  const play = (command: string): ParsedCommand => parsedCommands({ type: 'play', command, inputLine });
+  return {
+    propose: {
+      prompt: () => `${proposer} proposes:`,
+      hint: () => 'Type the value to propose, and press Enter. ctrl-u clears the line; Esc cancels.',
+      parse: (text) =>
+        parseMove(text, (value) =>
+          / \w+=/.test(value)
+            ? requestRejected('This value cannot be used, because it contains "=". Type it without the "=".')
+            : play(withFreshRound(`propose ${proposer} value=${value}`, playState)),
+        ),
+    },
+    command: {
+      prompt: () => ':',
+      hint: () => 'Type a command, such as "deliver all prepare", "state Amy" or "home". Tab completes a word.',
+      parse(text, state, facts) {
+        if (isDashboardCommand(text, playState)) return parseCommand(text, state, facts);
+        return parseMove(text, (move) => {
+          const answer = /^answer (.+)$/.exec(move)?.[1];
+          return answer === undefined ? play(move) : parsedCommands({ type: 'answer', text: answer });
+        });
+      },
+    },
+  };
+}
+
+/** A move is a line of a scenario, which is read word by word. */
+function parseMove(text: string, parse: (words: string) => ParsedCommand): ParsedCommand {
+  if (text.trim() === '') return parsedCommands();
+  return typedWords(text).some((word) => /\s\s/.test(word))
+    ? requestRejected('A value in the playground cannot have several spaces in a row. Type one space.')
+    : parse(text.trim().replace(/\s+/g, ' '));
 }
 
 /** Commands of the dashboard that work without a run. */
@@ -83,7 +72,7 @@ const dashboardVerbs = [
  * NODE" goes to the scenario, and "start PRESET" to the dashboard.
  */
 function isDashboardCommand(text: string, { commandVerbs, friends }: PlayState): boolean {
-  const [verb = '', name = ''] = text.split(' ');
+  const [verb = '', name = ''] = text.trim().split(/\s+/);
   return (
     dashboardVerbs.includes(verb) && !(commandVerbs.includes(verb) && friends.some((friend) => friend.name === name))
   );

@@ -4,7 +4,7 @@ import { withFreshRound } from '../../views/words/play-words.js';
 import type { RunFacts } from '../state/facts.js';
 import { showCertificate } from './evidence-keys.js';
 import { exitRank, isNextTaskOffered, lessonRank } from './footer-keys.js';
-import { ask, type KeyRow, type KeySection, type Permission } from './key-row.js';
+import { ask, type KeyRow, type KeySection, type Permission, quizFirstText } from './key-row.js';
 import { goHome, mayRestartRun, nextQuestionHint, openAdjacentTarget, startAgain } from './run-keys.js';
 import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
 import {
@@ -33,7 +33,7 @@ import {
   withAdjacentPick,
   withPickedMessage,
 } from '../state/play-selection.js';
-import { withoutQuiz } from '../state/quiz.js';
+import { isQuizShown, withoutQuiz } from '../state/quiz.js';
 import { reachesDashboard } from './browser-keys.js';
 
 const redoKey = reachesDashboard('ctrl-r') ? 'ctrl-r' : 'U';
@@ -55,7 +55,8 @@ const playPermission =
 const selectedPlayNode = ({ playView, playState }: PlayContext): PlayNode | undefined =>
   selectedFriend(playView, playState);
 
-const mayProposePlayValue = playPermission((at) => {
+const mayProposePlayValue = playPermission((at, state) => {
+  if (isQuizShown(state)) return quizFirstText;
   const friend = selectedPlayNode(at);
   if (friend === undefined) return 'No node is selected.';
   if (friend.processState === 'paused') return `${friend.name} is paused. Press z to resume ${friend.name}.`;

@@ -13,7 +13,7 @@ import {
   transitionTo,
   withFooterNotice,
 } from '../state/state.js';
-import { type KeySection, mayControl, type Permission } from './key-row.js';
+import { type KeySection, mayControl, type Permission, quizFirstText } from './key-row.js';
 import { move } from './list-keys.js';
 import { pauseCluster } from './pause-keys.js';
 import { startAgain } from './run-keys.js';
@@ -161,7 +161,7 @@ export const quizKeys: readonly KeySection[] = [
         hint: 'practise again',
         label: 'practise again, at the end of a practice',
         effect: startAgain,
-        whyUnavailable: (state) => (isAtResult(state) ? null : 'Press Esc to end the questions first.'),
+        whyUnavailable: (state) => (isAtResult(state) ? null : quizFirstText),
       },
       {
         keys: 'esc Q',
