@@ -100,8 +100,11 @@ function compareWithRow(node: NodeView, card: Card, facts: RunFacts, check: Chec
       about,
     );
   } else if (card.isStandingRole === true && isAlive(node)) {
-    // A follower's card has its state in place of its role. The table prefers a countdown to "catching up".
-    const isState = standing === 'catching up' || (standing === 'cut off' && state === standing);
+    // A follower's card has its state in place of its role. The table has one cell for both rows of the card: it
+    // prefers a countdown to "catching up", and the awaited nodes to "cut off".
+    const awaited = rowText(card, 'awaits');
+    const cutOffState = awaited === '' ? 'cut off' : `waits for ${awaited}`;
+    const isState = standing === 'catching up' || (standing === 'cut off' && state === cutOffState);
     check(role, standing === role || (isState && ['follower', 'standby'].includes(role)), about);
     check('leader', (role === 'leader') === node.isLeader || ['joining', 'removed', 'non-voter'].includes(role), about);
   }
@@ -125,6 +128,7 @@ function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn
   // run has chosen, and a forged proposal has no certificate either.
   const isBroken = facts.cluster.preset?.quirks?.includes('believes-any-run') || picture.brokenRule !== undefined;
   const isExcused = isBroken || hasForgeries === true;
+  const executesInOrder = facts.cluster.preset?.quirks?.includes('applies-over-holes') !== true;
   const { log } = picture;
   if (log === null) {
     const chosen = chosenIn(facts.cluster.decree);
@@ -139,7 +143,8 @@ function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn
     else {
       const chosen = chosenIn(position).map((value) => wholeBatchWords(value, storedAsText));
       for (const { node, cell } of cells) {
-        const isExecuted = position <= (facts.cluster.nodes.get(node)?.replica?.lastAppliedSlot ?? -1);
+        const lastApplied = facts.cluster.nodes.get(node)?.replica?.lastAppliedSlot ?? -1;
+        const isExecuted = position === lastApplied || (position < lastApplied && executesInOrder);
         if (isExecuted) check('executed', cell.state === 'decided' || cell.state === 'snapshot', cell);
         if (cell.state === 'decided') check('certificate', isExcused || chosen.includes(cell.text), cell);
         if (cell.state !== 'voted') continue;
