@@ -115,6 +115,12 @@ test.each<[string, readonly Action[]]>([
   expect(footer(state, facts)).toContain('put');
 });
 
+test('a prompt that outlives its run does not lead back to a page of that run', () => {
+  let { state } = press(run, facts, 'B', 'p');
+  for (const action of [closing, { type: 'left' }] as const) state = reduce(state, action, facts).state;
+  expect(press(state, facts, 'esc').state).toMatchObject({ screen: 'home', overlay: null });
+});
+
 const openTarget = (to: HomeTarget) =>
   openDashboardOn('', () => createTargetOpener(null, { ...defaultOptions, seed: '7' }, installation).open(to));
 
