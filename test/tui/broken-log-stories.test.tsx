@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { openBrokenVersion } from '../../src/cli/scenarios/open-playground.js';
 import type { BugName } from '../../src/paxos/bugs.js';
+import { protocolScreenOf } from '../../src/protocols/screens.js';
 import { slotState } from '../../src/tui/panes/slot-pane.js';
 import { hindrances } from '../../src/tui/picture/hindrance.js';
 import { hasLostVote } from '../../src/views/trace/node-view.js';
@@ -64,4 +65,13 @@ test.each<[BugName, number, string]>([
 ])('the state of slot 0 in %s at step %i is %s', async (bug, step, word) => {
   using story = await storyAt(bug, step);
   expect(slotState(story.facts.slots.slotAt(0), story.facts)).toBe(word);
+});
+
+test('the table does not say that a replica has executed the slot that it skipped', async () => {
+  using story = await storyAt('applies-over-holes', 11);
+  const { facts } = story;
+  const columns = protocolScreenOf(facts).columns(160);
+  const executed = columns.find(({ title }) => title === 'executed') ?? expect.fail('no column');
+  const r1 = [...facts.cluster.nodes.values()].find(({ label }) => label === 'r1') ?? expect.fail('no r1');
+  expect(executed.text(r1, facts, 9)).toBe('#1');
 });

@@ -1,4 +1,5 @@
 /** The screen of a replicated log: its node table and pages, and the prompt for operations. */
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 import { formatBallotIn, logViewOf } from '../../../views/cluster/node-cells.js';
 import { formatDigest, workloadWords } from '../../../views/words/log-words.js';
 import {
@@ -120,9 +121,13 @@ export const logScreen: ProtocolScreen = {
   faultExample,
 };
 
-/** A range, since the number of the last slot alone would read as a count that is one too low. */
-function executedSlotsText({ replica }: NodeView): string {
-  return replica?.lastAppliedSlot == null ? '' : `0..${replica.lastAppliedSlot}`;
+/**
+ * A range, since the number of the last slot alone would read as a count that is one too low. A broken replica may have
+ * skipped slots, so only its newest one is named.
+ */
+function executedSlotsText({ replica }: NodeView, { cluster }: RunFacts): string {
+  if (replica?.lastAppliedSlot == null) return '';
+  return `${lacksRule(cluster.preset) ? '#' : '0..'}${replica.lastAppliedSlot}`;
 }
 
 /** The digest of all operations that the replica has executed. */
