@@ -140,6 +140,14 @@ test('the figures of a hundred steps sort in the order of the steps', async () =
   expect(readdirSync(figures).sort().slice(98)).toEqual(['step-099.svg', 'step-100.svg']);
 });
 
+test('a figure does not count a skipped slot as executed', async () => {
+  const figures = path.join(folder, 'hole');
+  await writeFigures(figures, await lectureOf('run applies-over-holes\n\nuntil event 84\nA hole.'));
+  const [file = ''] = readdirSync(figures);
+  const states = readFileSync(path.join(figures, file), 'utf8').match(/(?<=class="state"[^>]*>)[^<]*executed[^<]*/g);
+  expect(states).toEqual(['slot 1 executed last', 'slot 1 executed last']);
+});
+
 test('a page of the handout has the text of every step', async () => {
   const pagePath = path.join(folder, 'page.html');
   writeFileSync(pagePath, '/*DATA*/');

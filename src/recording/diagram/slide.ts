@@ -9,7 +9,7 @@ import type { ClusterLayout } from '../../paxos/layout.js';
 import { foldedColumns, lifelineOrder } from '../../views/diagram/drawing.js';
 import { limitTextLength } from '../../views/words/printable.js';
 import type { NodeView } from '../../views/trace/node-view.js';
-import { formatProposal, formatQuantity } from '../../views/words/words.js';
+import { formatProposal } from '../../views/words/words.js';
 import type { SlideRow } from './slide-rows.js';
 import { arrowTip, boxColoursOf, colours, phaseColours, roleFills } from './svg.js';
 import { element, escapeXml, textElement } from './svg-element.js';
@@ -102,8 +102,9 @@ function stateTexts(view: NodeView | undefined, layout: ClusterLayout): readonly
   const { roles, ballot, promisedBallot, acceptedProposal, decidedProposal, replica } = view;
   const promise = promisedBallot === null ? 'no promise' : `promised ${wording.ballotText(promisedBallot)}`;
   if (replica !== null) {
-    const executed = `${formatQuantity((replica.lastAppliedSlot ?? -1) + 1, 'slot')} executed`;
-    return [...(promisedBallot === null ? [] : [promise]), ...(replica.lastAppliedSlot === null ? [] : [executed])];
+    // Not a count: a broken replica may have skipped slots.
+    const executed = replica.lastAppliedSlot === null ? [] : [`slot ${replica.lastAppliedSlot} executed last`];
+    return [...(promisedBallot === null ? [] : [promise]), ...executed];
   }
   const knowledge = decidedProposal === null ? [] : [`knows ${decidedProposal.value}`];
   if (!roles.includes('acceptor'))
