@@ -121,6 +121,13 @@ test('a prompt that outlives its run does not lead back to a page of that run', 
   expect(press(state, facts, 'esc').state).toMatchObject({ screen: 'home', overlay: null });
 });
 
+test("the home screen's search opens nothing once another screen has opened", () => {
+  const typed = press({ ...run, screen: 'home' }, facts, '/', ...'run').state;
+  const { state, commands } = press(reduce(typed, { type: 'play-opened' }, facts).state, facts, 'enter');
+  expect(commands).toEqual([]);
+  expect(footer(state, facts)).toContain('This search is of the home screen');
+});
+
 const openTarget = (to: HomeTarget) =>
   openDashboardOn('', () => createTargetOpener(null, { ...defaultOptions, seed: '7' }, installation).open(to));
 

@@ -226,7 +226,8 @@ const inputForms: { readonly [purpose in InputPurpose]: InputForm } = {
       awaitsQuestion(state)
         ? `Type a question, or select one with Up/Down. Enter opens it. ${leavingHint}`
         : 'Select with Up/Down, open with Enter. Tab goes to the results. Esc cancels.',
-    parse(_text, { home }) {
+    parse(_text, { home, screen }) {
+      if (screen !== 'home') return requestRejected('This search is of the home screen, which has closed. Press Esc.');
       if (!isSearching(home)) return parsedCommands();
       return chosenEntry(home) === undefined
         ? requestRejected('No entry matches. Try other words, or press Esc to show all entries.')
