@@ -148,7 +148,11 @@ describe.runIf(isLong)('a long search', () => {
     expect(stderr).toContain('your program is not deterministic');
     expect(stdout).toContain('agreement is violated: ');
     expect(code).toBe(1);
-    expect((await hunt('leader.mjs', '--replay', path.join(folder, 'leader.txt'))).code).toBe(1);
+    // As the warning says, a replay of a program with real timers may need several attempts.
+    let replayCode: number | null = 0;
+    for (let attempt = 0; attempt < 10 && replayCode === 0; attempt++)
+      replayCode = (await hunt('leader.mjs', '--replay', path.join(folder, 'leader.txt'))).code;
+    expect(replayCode).toBe(1);
   });
 
   test('a bug that needs a second election is found, although elections take seconds', async () => {
