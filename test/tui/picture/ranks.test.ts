@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/faults/random.js';
 import { noFault } from '../../../src/faults/settings.js';
 import { compareBallots, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
+import { pictureOf } from '../../../src/protocols/pictures.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { currentLayout } from '../../../src/tui/panes/layout.js';
 import { nodesOf, type RunFacts } from '../../../src/tui/state/facts.js';
@@ -99,13 +100,23 @@ function excusedFacts({ arrangement: { cards } }: Painted, facts: RunFacts, { no
   return sharesRow && isPartitioned ? ['ballot', 'value', 'adoption', 'decided'] : [];
 }
 
+/** The other limit there: on a card of one line, a fault and a whole decision may leave no room for the promise. */
+function isPromiseCrowdedOut(painted: Painted, facts: RunFacts, { node, promisedBallot }: NodeView): boolean {
+  const text = cardText(painted, node);
+  const card = pictureOf(facts)
+    .groups.flatMap(({ cards }) => cards)
+    .find((each) => each.node === node);
+  const isFull = `${text.trimEnd()} ${ballotText(promisedBallot, facts)}`.length > text.length;
+  return card?.trouble != null && !text.includes('\n') && text.includes('✓') && isFull;
+}
+
 /** From 80x24 on no other card lacks such a fact, whatever else is shown. `seen` collects the kinds looked for. */
 function lacks(painted: Painted, facts: RunFacts, records: readonly TraceRecord[], seen = new Set<string>()): string[] {
   return nodesOf(facts).flatMap((node) => {
     const text = cardText(painted, node.node).replace(node.label, '') + titleValue(painted, node.node);
     const excused = excusedFacts(painted, facts, node);
     return [...factsAbout(node, facts, records)].flatMap(([name, pattern]) => {
-      if (excused.includes(name)) return [];
+      if (excused.includes(name) || (name === 'promise' && isPromiseCrowdedOut(painted, facts, node))) return [];
       seen.add(name);
       return new RegExp(pattern).test(text) ? [] : [`${node.label} lacks its ${name}`];
     });
