@@ -1,7 +1,7 @@
 /**
  * Random schedules of an atomic broadcast. While values are submitted, there are losses, duplicates, reordering, cuts,
  * partitions, pauses and kills. Some nodes start late, and as many acceptors are wiped as the others can tolerate. Then
- * all faults end, and all values must be learned.
+ * all faults end, and all values must be learned, unless disks that were lost at the start have split the acceptors.
  */
 import { seededRandom, hashNumbers, type Random } from '../../../../src/faults/random.js';
 import { noFault, type FaultRule } from '../../../../src/faults/settings.js';
@@ -71,9 +71,33 @@ export function runSchedule(seed: number, bugs?: Bugs): Schedule {
     world.act({ type: 'resume', node });
     if (isDown(world.nodes, node)) world.act({ type: 'restart', node, wipe: false });
   }
+  if (isSplitAtStart(cluster, frail)) {
+    runFor(cluster, 5_000);
+    cluster.opinion.judge();
+    return { cluster, healedForMs: 0 };
+  }
   const healedForMs = runToLearned(cluster, learners);
   expectDrained(cluster);
   return { cluster, healedForMs };
+}
+
+/**
+ * The limit under "Lost disks while the cluster forms" in the protocol's README: each of the other two acceptors has
+ * founded a cluster with another disk of the frail one, and both of these disks are lost.
+ */
+function isSplitAtStart({ records }: Cluster, frail: NodeId): boolean {
+  const partnerDisks = new Map<NodeId, string | null | undefined>();
+  for (const record of records) {
+    if (record.kind === 'process' && record.subject === frail && record.event.type === 'ready')
+      partnerDisks.set(frail, record.event.disk);
+    if (record.kind !== 'step' || record.node === frail || !acceptors.includes(record.node)) continue;
+    for (const effect of record.effects) {
+      if (effect.type !== 'configured') continue;
+      const { members } = effect.configuration;
+      partnerDisks.set(record.node, members.length === 2 ? members.find(({ node }) => node === frail)?.disk : null);
+    }
+  }
+  return new Set([...partnerDisks.values()].filter((disk) => disk != null)).size === 3;
 }
 
 function away({ world }: Cluster, random: Random, node: NodeId, forMs: number): void {
