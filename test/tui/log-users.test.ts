@@ -28,7 +28,10 @@ const linkOf = ({ from, to, message: { type } }: Loss): string =>
 /** Refusals of two requests look the same, but the second is no resend. */
 type Sent = { readonly message: Message; readonly refused: Message | null };
 
-/** The lost protocol messages, and the events that send one of them again, unchanged and to a node that is up. */
+/**
+ * The lost protocol messages, and the events in which the same process sends one of them again, unchanged and to a node
+ * that is up.
+ */
 function lossesIn(records: readonly TraceRecord[]) {
   const sent = new Map<string, Sent>();
   const newest = new Map<string, Sent>();
@@ -38,6 +41,8 @@ function lossesIn(records: readonly TraceRecord[]) {
     if (record.kind === 'process' && record.event.type === 'exited') down.add(record.subject);
     if (record.kind === 'step') {
       down.delete(record.node);
+      if (record.input.type === 'boot')
+        for (const link of newest.keys()) if (link.startsWith(`${record.node} `)) newest.delete(link);
       for (const { key, to, message } of sentCopiesOf(record)) {
         const refused = message.type === 'redirect' && record.input.type === 'message' ? record.input.message : null;
         sent.set(messageKeyText(key), { message, refused });
