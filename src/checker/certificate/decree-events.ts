@@ -148,8 +148,9 @@ export class DecreeEvents {
     return getOrAdd(this.proposals, key, () => ({ proposal, phaseTwoStart: null, votes: [] }));
   }
 
-  votesReceivedBy(node: NodeId, ballot: Ballot): Set<NodeId> {
-    return getOrAdd(this.#receivedVotes, `${node} ${formatBallot(ballot)}`, () => new Set());
+  /** Only the votes that have reached the process of this step: a restart forgets them. */
+  votesReceivedBy({ node, incarnation }: StepRecord, ballot: Ballot): Set<NodeId> {
+    return getOrAdd(this.#receivedVotes, `${node} ${incarnation} ${formatBallot(ballot)}`, () => new Set());
   }
 
   /** Returns another value that was proposed first in the proposal's ballot, or null. */
@@ -226,7 +227,7 @@ export class LatestDecrees {
     const events = this.getOrAdd(decree);
     if (events === null) return;
     if (counted) {
-      const votesFrom = [...events.votesReceivedBy(node, proposal.ballot)];
+      const votesFrom = [...events.votesReceivedBy(record, proposal.ballot)];
       events.recordLearnedDecision({ node, proposal, how: 'counted', atMs, votesFrom });
       return;
     }

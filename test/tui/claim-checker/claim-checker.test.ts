@@ -51,6 +51,9 @@ describe('every claim is true', () => {
   test.each([
     ['a value is chosen after a node has decided it', 'small-phase-2-quorum', 2],
     ['a leader counts a former member before it has heard a vote', 'counts-old-members', 1],
+    ['a replica votes with a new disk before it is added again', 'joiner-votes', 6038],
+    ['a learner has lost a vote in a restart', 'votes-while-refusing', 3009],
+    ['a violation of an earlier decree is in doubt', 'takes-rejection-for-vote', 2026],
   ] as const)('when %s', { tags: 'slow' }, (_, name, seed) => {
     const findings = new Findings();
     findings.read(name, troubledRunOf(brokenVersionOf(name), [name], seed));

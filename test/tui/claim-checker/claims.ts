@@ -244,7 +244,7 @@ function haveDecided(claim: Claim, recount: Recount): boolean {
   return claim.nodes.every((node) => recount.about(recount.decisions, { ...claim, node }).length > 0);
 }
 
-/** The votes for a decision's proposal that its node had by then: its own, and those that it had received. */
+/** The votes for a decision's proposal that its process had by then: its own, and those that it had received. */
 const votesBehind = (decision: Deed, recount: Recount): readonly Deed[] =>
   recount
     .votesFor(decision)
@@ -252,9 +252,10 @@ const votesBehind = (decision: Deed, recount: Recount): readonly Deed[] =>
       vote.node === decision.node
         ? vote.event <= decision.event
         : recount.heardVotes.some(
-            ({ event, node, from, slot, ballot }) =>
+            ({ event, node, incarnation, from, slot, ballot }) =>
               event <= decision.event &&
               node === decision.node &&
+              incarnation === decision.incarnation &&
               from === vote.node &&
               slot === vote.slot &&
               ballot === vote.ballot,

@@ -78,12 +78,16 @@ function diagramRows({ rows }: DiagramRows, layout: ClusterLayout, readCount: nu
 /** The row of a run that goes on, and that of one who steps through it. */
 function secondRows(feed: RecordFeed, layout: ClusterLayout): readonly Said[] {
   const running = factsOf(feed);
-  return [running, steppedTo(running)].map((facts) => {
+  return [running, steppedTo(running)].flatMap((facts) => {
     const text = headline(facts);
-    // A violation may be of an earlier decree.
+    // A violation may be of an earlier decree. One that is in doubt stands amid the news of the current decree.
     const isOfViolation = facts.verdict.violations.some((violation) => text.includes(violation.text));
+    const doubt = facts.verdict.unknown.find((reason) => text.includes(reason)) ?? '';
     const slot = layout.log === undefined ? feed.cluster.decree : (headlineOf(facts).slot ?? undefined);
-    return { place: 'second row', text, subject: isOfViolation ? {} : { slot } };
+    return [
+      { place: 'second row', text: text.replace(doubt, ''), subject: isOfViolation ? {} : { slot } },
+      { place: 'second row', text: doubt, subject: {} },
+    ];
   });
 }
 

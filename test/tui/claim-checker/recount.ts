@@ -36,7 +36,7 @@ export type HeardPromise = Pick<Deed, 'event' | 'node' | 'incarnation' | 'ballot
 };
 
 /** A reply "accepted" that `node` has received. That of a log does not name its value. */
-type HeardVote = Pick<Deed, 'event' | 'node' | 'slot' | 'ballot'> & { readonly from: string };
+type HeardVote = Pick<Deed, 'event' | 'node' | 'incarnation' | 'slot' | 'ballot'> & { readonly from: string };
 
 /** As a sentence names them. What it leaves out may be anything. */
 export type Subject = {
@@ -159,10 +159,10 @@ export class Recount {
     const from = this.label(input.from);
     // What a node sends to itself names no disk.
     const { message, disk = this.lives.get(from)?.disk ?? '' } = input;
-    const heard = { event: this.#event, node: this.label(record.node), from };
+    const heard = { event: this.#event, node: this.label(record.node), incarnation, from };
     const reportOf = (slot: number, vote: Proposal): Deed => ({ ...this.#deed(record, slot, vote), node: from });
     const hearPromise = (ballot: Ballot, rest: Pick<HeardPromise, 'slot' | 'part' | 'parts' | 'reports'>) =>
-      this.heardPromises.push({ ...heard, ...rest, incarnation, disk, ballot: this.#ballotText(ballot) });
+      this.heardPromises.push({ ...heard, ...rest, disk, ballot: this.#ballotText(ballot) });
     const hearVotes = (ballot: Ballot, first: number, count: number): void => {
       for (let slot = first; slot < first + count; slot++)
         this.heardVotes.push({ ...heard, slot, ballot: this.#ballotText(ballot) });

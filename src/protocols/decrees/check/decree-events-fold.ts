@@ -84,7 +84,7 @@ export class DecreeEventsFold {
       const lostDisk = this.#lostDisk(from, record.cause?.incarnation ?? 0);
       if (!isHeard) ballot.promises.push({ acceptor: from, report: message.accepted, ...lostDisk });
     }
-    if (message.type === 'accepted') events.votesReceivedBy(record.node, message.proposal.ballot).add(from);
+    if (message.type === 'accepted') events.votesReceivedBy(record, message.proposal.ballot).add(from);
     if (message.type === 'request') {
       events.recordRequest({ client: from, proposer: record.node, value: message.value, atMs: record.atMs });
     }

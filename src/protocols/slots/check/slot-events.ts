@@ -80,8 +80,10 @@ export class SlotEventsFold {
     const configuration = this.#configurations.findLast(({ from }) => from <= slot);
     if (configuration === undefined) return undefined;
     if (!configuration.members.some((member) => member.node === node)) return 'not-member';
-    const isKnown = this.#configurations.some(({ members }) =>
-      members.some((each) => each.node === node && each.disk === disk),
+    // All lists of a broadcast begin at slot 0. A disk that joins a log later has no vote in this slot.
+    const isKnown = this.#configurations.some(
+      ({ from, members }) =>
+        from === configuration.from && members.some((each) => each.node === node && each.disk === disk),
     );
     return disk === undefined || isKnown ? undefined : 'lost-disk';
   }
@@ -133,7 +135,7 @@ export class SlotEventsFold {
     for (let index = 0; index < count; index++) {
       const events = this.latest.getOrAdd(decreeNumber(message.first + index));
       if (events === null) continue;
-      events.votesReceivedBy(record.node, message.ballot).add(from);
+      events.votesReceivedBy(record, message.ballot).add(from);
       const proposal = senderLost ? proposalAt(events, message.ballot, digests?.[index]) : null;
       if (proposal !== null)
         events.recordVote(proposal, { acceptor: from, atMs: record.atMs, promised: null, heardBy: record.node });

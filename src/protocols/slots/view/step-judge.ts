@@ -11,9 +11,12 @@ import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import type { Report } from '../../../views/trace/judgement.js';
+import { readEffect } from '../../../views/trace/step-events.js';
 import { createSlotsView, type VoteShortage, voteShortage } from '../../../views/trace/slots.js';
 
 type EffectOf<Type extends Effect['type']> = Extract<Effect, { type: Type }>;
+
+type Voter = { readonly node: NodeId; readonly disk: string | undefined };
 
 /** Older slots and reads get no judgement. */
 const slotsMax = 1_000;
@@ -22,6 +25,9 @@ const readsMax = 1_000;
 export class StepJudge {
   private slots = createSlotsView(slotsMax);
   private readonly nodes = new Map<NodeId, NodeInbox>();
+  /** The disk of each node's latest start, and for each slot the disks on which it has got votes. */
+  private readonly disks = new Map<NodeId, string | undefined>();
+  private readonly votingDisks = new Map<number, readonly Voter[]>();
 
   fork(): StepJudge {
     return forkInto(new StepJudge(), this);
@@ -29,9 +35,19 @@ export class StepJudge {
 
   /** Call it before the step is judged. */
   fold(record: StepRecord): void {
+    const { node, input, effects } = record;
     this.slots.fold(record);
-    if (record.input.type === 'boot') this.nodes.delete(record.node);
-    this.#inboxOf(record.node).fold(record);
+    if (input.type === 'boot') {
+      this.nodes.delete(node);
+      this.disks.set(node, input.disk);
+    }
+    this.#inboxOf(node).fold(record);
+    for (const event of effects.map(readEffect)) {
+      if (event.type !== 'accepted') continue;
+      const voter = { node, disk: this.disks.get(node) };
+      for (let slot = event.first; slot < event.first + event.values.length; slot++)
+        keepNewest(this.votingDisks.set(slot, [...(this.votingDisks.get(slot) ?? []), voter]), slotsMax);
+    }
   }
 
   /**
@@ -54,8 +70,21 @@ export class StepJudge {
     const configuration = this.#inboxOf(node).configurations.findLast(({ from }) => from <= decree);
     // Without the proposal, the trace may have missed votes too.
     const isKnown = configuration !== undefined && inBallot.length > 0;
-    if (!isKnown || voteShortage([...cast, ...voters], configuration) === null) return { voters, shortage: null };
-    return { voters, shortage: voteShortage(voters, configuration) };
+    if (!isKnown) return { voters, shortage: null };
+    const shortageOf = (nodes: readonly NodeId[]): VoteShortage | null =>
+      voteShortage(
+        nodes.filter((voter) => !this.#hasVotedOnOtherDisk(voter, decree, configuration)),
+        configuration,
+      );
+    return { voters, shortage: shortageOf([...cast, ...voters]) && shortageOf(voters) };
+  }
+
+  /** A member is a node with a certain disk. */
+  #hasVotedOnOtherDisk(node: NodeId, slot: number, { members }: MemberConfiguration): boolean {
+    const votes = this.votingDisks.get(slot)?.filter((voter) => voter.node === node) ?? [];
+    const mayCount = ({ disk }: Voter): boolean =>
+      disk === undefined || members.some((member) => member.node === node && member.disk === disk);
+    return votes.length > 0 && !votes.some(mayCount);
   }
 
   /** The highest vote that the leader's promises have reported for the slot, if it proposes another value there. */
