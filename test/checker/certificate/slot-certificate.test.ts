@@ -57,3 +57,17 @@ test('an undecided slot has no certificate, but reports its ballot and votes', (
   expect(certifier.certificatesOf(slot(3))).toEqual([]);
   expect(certifier.progressOf(slot(3))).toMatchObject({ ballot: b('1.0'), votes: 1, quorum: { phase2: 2 } });
 });
+
+test('a vote that has lost is no decision after a restart', () => {
+  const script = LogScript.served();
+  const proposal = { ballot: b('1.0'), value: command(1, 'put a 1') };
+  script.acts(r0, { type: 'decide', decree: slot(0), proposal, counted: true });
+  script.boots(r2, [
+    { type: 'log-accepted', ballot: b('0.2'), first: slot(0), values: [command(2, 'put a 2')] },
+    { type: 'log-decided', first: slot(0), proposals: [proposal] },
+    { type: 'log-known', decided: slot(1) },
+  ]);
+  const text = linesFor(script, 0).join('\n');
+  expect(text).toContain('"put a 1" was chosen');
+  expect(text).not.toContain('put a 2');
+});

@@ -118,7 +118,8 @@ export class SlotEventsFold {
       this.latest.getOrAdd(decreeNumber(slot))?.recordVote(proposal, vote);
     }
     for (const [slot, proposal] of held.accepted) {
-      if (slot < held.decidedBelow)
+      // The disk holds a decision beside the vote if another value has won.
+      if (slot < held.decidedBelow && (held.decided.get(slot) ?? proposal.value) === proposal.value)
         this.latest.getOrAdd(decreeNumber(slot))?.recordLearnedDecision({ node, proposal, how: 'recovered', atMs });
     }
     this.#highestPromises.restart(node);
