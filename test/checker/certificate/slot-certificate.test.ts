@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
 import { certificateLines } from '../../../src/checker/certificate/certificate-sentences.js';
 import { b } from '../trace-script.js';
-import { command, LogScript, r0, r1, r2, slot } from '../../protocols/log/check/log-script.js';
+import { command, diskOf, founded, LogScript, r0, r1, r2, slot } from '../../protocols/log/check/log-script.js';
 
 function linesFor(script: LogScript, number: number): readonly string[] {
   const certifier = new DecisionCertifier(null);
@@ -70,4 +70,23 @@ test('a vote that has lost is no decision after a restart', () => {
   const text = linesFor(script, 0).join('\n');
   expect(text).toContain('"put a 1" was chosen');
   expect(text).not.toContain('put a 2');
+});
+
+test.each([
+  ['counts in its new configuration', { number: 8, isStartMissing: false }, false],
+  ['counts there even if the record of its start is missing', { number: 8, isStartMissing: true }, false],
+  ['does not count in an earlier slot', { number: 7, isStartMissing: false }, true],
+])('the vote of a replica that was added again with a new disk %s', (_, { number, isStartMissing }, isDiscounted) => {
+  const script = LogScript.served();
+  script.exits(r1);
+  script.boots(r1, [], diskOf(r1, 1));
+  if (isStartMissing) script.records.pop();
+  const members = founded.members.map((each) => (each.node === r1 ? { ...each, disk: diskOf(r1, 1) } : each));
+  script.acts(r0, { type: 'configured', configuration: { ...founded, number: 1, from: slot(8), members } });
+  const proposed = script.proposesLog('1.0', number, ['']);
+  script.hears(r0, script.acceptsLog(r0, proposed));
+  const proposal = { ballot: b('1.0'), value: '' };
+  script.hears(r0, script.acceptsLog(r1, proposed), { type: 'decide', decree: slot(number), proposal, counted: true });
+  const text = linesFor(script, number).join('\n');
+  expect(text).toContain(isDiscounted ? 'It does not count, because r1 had lost its disk' : 'no-op was chosen');
 });

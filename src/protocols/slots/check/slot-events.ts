@@ -31,6 +31,7 @@ import type { DiscountReason } from '../../../checker/verdict/counting.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
 import { diskContentOf } from './recovery.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
+import { StartDisks } from '../../../views/trace/start-disks.js';
 import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 
 type PromiseReport = {
@@ -51,8 +52,7 @@ export class SlotEventsFold {
   readonly #configurations: MemberConfiguration[] = [];
   /** Promises, keyed by the ballot and its proposer's incarnation, and then by the acceptor and its disk. */
   readonly #promises = new Map<string, Map<string, PromiseReport>>();
-  /** The disk of each node's latest start. */
-  readonly #disks = new Map<NodeId, string | undefined>();
+  readonly #disks = new StartDisks();
   readonly #disksOfVotes = new WeakMap<Vote, string | undefined>();
   readonly #highestPromises = new HighestPromises();
   /** By session and number. A broken client may use both again, for another operation. */
@@ -104,13 +104,13 @@ export class SlotEventsFold {
   observeRecord(record: NodeRecord, senderLost: boolean): void {
     if (record.kind !== 'step') return;
     const { input } = record;
+    this.#disks.fold(record);
     if (input.type === 'boot') this.#boot(record, input);
     if (input.type === 'message') this.#message(record, input, senderLost);
     for (const effect of record.effects) this.#event(record, readEffect(effect));
   }
 
   #boot({ node, atMs }: StepRecord, { recovered, disk }: Input & { type: 'boot' }): void {
-    this.#disks.set(node, disk);
     const held = diskContentOf(recovered);
     for (const [slot, proposal] of held.accepted) {
       const vote = { acceptor: node, atMs, promised: null, heardBy: null, isRecovered: true } as const;
@@ -173,7 +173,7 @@ export class SlotEventsFold {
       case 'accepted': {
         const { ballot, first, values } = event;
         const vote = { acceptor: node, atMs, ...this.#highestPromises.beforeVoteOf(node), heardBy: null };
-        this.#disksOfVotes.set(vote, this.#disks.get(node));
+        this.#disksOfVotes.set(vote, this.#disks.diskAt(record));
         for (const [index, value] of values.entries())
           this.latest.getOrAdd(decreeNumber(first + index))?.recordVote({ ballot, value }, vote);
         this.#highestPromises.record(node, ballot);

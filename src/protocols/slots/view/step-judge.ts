@@ -11,6 +11,7 @@ import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import type { Report } from '../../../views/trace/judgement.js';
+import { StartDisks } from '../../../views/trace/start-disks.js';
 import { readEffect } from '../../../views/trace/step-events.js';
 import { createSlotsView, type VoteShortage, voteShortage } from '../../../views/trace/slots.js';
 
@@ -25,8 +26,8 @@ const readsMax = 1_000;
 export class StepJudge {
   private slots = createSlotsView(slotsMax);
   private readonly nodes = new Map<NodeId, NodeInbox>();
-  /** The disk of each node's latest start, and for each slot the disks on which it has got votes. */
-  private readonly disks = new Map<NodeId, string | undefined>();
+  private readonly disks = new StartDisks();
+  /** For each slot, the disks on which it has got votes. */
   private readonly votingDisks = new Map<number, readonly Voter[]>();
 
   fork(): StepJudge {
@@ -37,14 +38,12 @@ export class StepJudge {
   fold(record: StepRecord): void {
     const { node, input, effects } = record;
     this.slots.fold(record);
-    if (input.type === 'boot') {
-      this.nodes.delete(node);
-      this.disks.set(node, input.disk);
-    }
+    this.disks.fold(record);
+    if (input.type === 'boot') this.nodes.delete(node);
     this.#inboxOf(node).fold(record);
     for (const event of effects.map(readEffect)) {
       if (event.type !== 'accepted') continue;
-      const voter = { node, disk: this.disks.get(node) };
+      const voter = { node, disk: this.disks.diskAt(record) };
       for (let slot = event.first; slot < event.first + event.values.length; slot++)
         keepNewest(this.votingDisks.set(slot, [...(this.votingDisks.get(slot) ?? []), voter]), slotsMax);
     }
