@@ -26,6 +26,7 @@ import {
   type Offer,
   type ReceivedPromises,
   type Reply,
+  withReport,
 } from './judgement.js';
 import { castVoteOf, hasEvent, readDisk, readEffect } from './step-events.js';
 import { findSentMessage, hasEffect } from './step.js';
@@ -108,12 +109,13 @@ export class DecreeReferee {
     const { from, message } = input;
     if (message.type === 'accepted')
       return { ...self, receivedVotes: withVote(self.receivedVotes, from, message.proposal) };
-    if (message.type !== 'promise' || !isSameBallot(message.ballot, self.ballot) || self.promisers.includes(from))
-      return self;
-    const reports = message.accepted === null ? self.reports : [...self.reports, { from, vote: message.accepted }];
+    if (message.type !== 'promise' || !isSameBallot(message.ballot, self.ballot)) return self;
+    const isRepeat = self.promisers.includes(from);
+    if (isRepeat && self.proposal !== null) return self;
+    const reports = withReport(self.reports, from, message.accepted);
     return {
       ...self,
-      promisers: [...self.promisers, from],
+      promisers: isRepeat ? self.promisers : [...self.promisers, from],
       reports: reports.toSorted((one, other) => compareBallots(other.vote.ballot, one.vote.ballot)),
     };
   }

@@ -1,8 +1,18 @@
 /** What a step of single-decree Paxos amounts to, by the rules. The narrators word it, and judge nothing themselves. */
-import type { Ballot, NodeId, Proposal } from '../../paxos/ballot.js';
+import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
 
 /** A vote that a promise has reported. */
 export type Report = { readonly from: NodeId; readonly vote: Proposal };
+
+/** A broken acceptor may report a higher vote when it repeats its promise, and the proposer heeds that too. */
+export const isHigherReport = (vote: Proposal | null, earlier: Proposal | null | undefined): vote is Proposal =>
+  vote !== null && (earlier == null || compareBallots(vote.ballot, earlier.ballot) > 0);
+
+/** Keeps the highest report of each acceptor. */
+export function withReport(reports: readonly Report[], from: NodeId, vote: Proposal | null): readonly Report[] {
+  if (!isHigherReport(vote, reports.find((each) => each.from === from)?.vote)) return reports;
+  return [...reports.filter((each) => each.from !== from), { from, vote }];
+}
 
 /** The promises that a proposer has received for a ballot. `reports` has the highest ballot first. */
 export type ReceivedPromises = { readonly promisers: readonly NodeId[]; readonly reports: readonly Report[] };

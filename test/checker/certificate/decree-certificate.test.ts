@@ -210,6 +210,24 @@ describe('certificates of broken or incomplete runs', () => {
     );
   });
 
+  test('a repeated promise counts with the vote that its broken acceptor has cast in between', () => {
+    const script = new TraceScript();
+    const first = script.prepares('1.0', 'x');
+    script.hears(p0, script.promises(a2, first, '1.0', null));
+    const old = script.proposes(script.promises(a3, first, '1.0', null), '1.0', 'x', null);
+    const prepared = script.prepares('2.1', 'y');
+    script.hears(p1, script.promises(a3, prepared, '2.1', null));
+    script.accepts(a3, old, '1.0', 'x');
+    script.hears(p1, script.promises(a3, prepared, '2.1', proposal('1.0', 'x')));
+    const proposed = script.proposes(script.promises(a4, prepared, '2.1', null), '2.1', 'x', '1.0');
+    for (const acceptor of [a3, a4]) script.accepts(acceptor, proposed, '2.1', 'x');
+    const [certificate] = certify(script.records).certificatesFromVotes(decree);
+    expect(certificate?.chain[0]?.promises).toEqual([
+      { acceptor: a3, report: proposal('1.0', 'x') },
+      { acceptor: a4, report: null },
+    ]);
+  });
+
   test('the certificate says so if the promise that reported an adopted value is missing', () => {
     const [certificate] = certify(TraceScript.decided().records).certificatesOf(decree);
     if (certificate === undefined) throw new Error('no certificate');

@@ -61,6 +61,14 @@ describe('every claim is true', () => {
     expect(findings.unmet(['a node has decided with so few votes'])).toEqual([]);
   });
 
+  test('when a repeated promise reports a newer vote', { tags: 'slow' }, () => {
+    const name = 'accepts-below-promise';
+    const findings = new Findings();
+    findings.read(name, troubledRunOf(brokenVersionOf(name), [name], 83028235));
+    expect([...findings.falseClaims]).toEqual([]);
+    expect(findings.unmet(['a node must propose a value'])).toEqual([]);
+  });
+
   test('in all stories, which have each form of each claim', { tags: 'slow' }, async () => {
     const findings = new Findings();
     for (const name of bugNames) findings.read(name, await storyOf(name));

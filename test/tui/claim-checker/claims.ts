@@ -281,11 +281,8 @@ const promisesBehind = (proposal: Deed, recount: Recount): readonly HeardPromise
     ({ event, incarnation }) => event <= proposal.event && incarnation === proposal.incarnation,
   );
 
-/** In a single decree, an acceptor's first answer is its promise. Only a broken one reports more when it repeats it. */
 const reportsBehind = (proposal: Deed, recount: Recount): readonly Deed[] =>
-  promisesBehind(proposal, recount)
-    .filter((each, _, all) => each.slot === undefined || each === all.find(({ from }) => from === each.from))
-    .flatMap(({ reports }) => reports.filter(({ slot }) => slot === proposal.slot));
+  promisesBehind(proposal, recount).flatMap(({ reports }) => reports.filter(({ slot }) => slot === proposal.slot));
 
 const isTally = (claim: Claim, tallies: readonly Tally[]): boolean =>
   tallies.some(({ count, needed }) => count === claim.count && needed === claim.needed);

@@ -4,6 +4,7 @@ import type { Ballot, NodeId, Proposal } from '../../../paxos/ballot.js';
 import type { Input } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
 import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
+import { isHigherReport } from '../../../views/trace/judgement.js';
 import { readDisk, readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { ClusterLayout } from '../../../paxos/layout.js';
@@ -80,9 +81,11 @@ export class DecreeEventsFold {
     if (events === null) return;
     if (message.type === 'promise' && message.ballot.node === record.node) {
       const ballot = events.ballot(message.ballot);
-      const isHeard = ballot.promises.some(({ acceptor }) => acceptor === from);
+      const index = ballot.promises.findIndex(({ acceptor }) => acceptor === from);
       const lostDisk = this.#lostDisk(from, record.cause?.incarnation ?? 0);
-      if (!isHeard) ballot.promises.push({ acceptor: from, report: message.accepted, ...lostDisk });
+      const promise = { acceptor: from, report: message.accepted, ...lostDisk };
+      if (index < 0) ballot.promises.push(promise);
+      else if (isHigherReport(message.accepted, ballot.promises[index]?.report)) ballot.promises[index] = promise;
     }
     if (message.type === 'accepted') events.votesReceivedBy(record, message.proposal.ballot).add(from);
     if (message.type === 'request') {

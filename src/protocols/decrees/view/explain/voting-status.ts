@@ -16,7 +16,7 @@ import { type ClusterView, isAlive } from '../../../../views/trace/node-view.js'
 import { lacksRule } from '../../../../views/cluster/lacks-rule.js';
 import { type ProposalVotes, votersAmong } from '../../../../views/trace/decree-history.js';
 import { DecreeReferee } from '../../../../views/trace/decree-referee.js';
-import { type Judgement, noJudgement, type Report } from '../../../../views/trace/judgement.js';
+import { type Judgement, noJudgement, type Report, withReport } from '../../../../views/trace/judgement.js';
 import { castVoteOf, readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
 import { findSentMessage } from '../../../../views/trace/step.js';
 import { ClusterFold } from '../../../../views/cluster/cluster-fold.js';
@@ -208,11 +208,9 @@ export class VotingStatus {
     const tally = this.progressByProposer.get(node);
     if (message.type === 'request' && !this.requestedValues.has(node)) this.requestedValues.set(node, message.value);
     if (message.type === 'promise' && tally?.phase === 'preparing' && isSameBallot(message.ballot, tally.ballot)) {
-      if (tally.promisedBy.includes(from)) return;
-      const reports = message.accepted === null ? [] : [{ from, vote: message.accepted }];
       this.#updateProgress(node, {
-        promisedBy: [...tally.promisedBy, from],
-        proposalsInPromises: [...tally.proposalsInPromises, ...reports],
+        promisedBy: [...new Set([...tally.promisedBy, from])],
+        proposalsInPromises: withReport(tally.proposalsInPromises, from, message.accepted),
       });
     }
     if (message.type !== 'accepted') return;
