@@ -13,7 +13,8 @@ export type EscapedWork = {
 };
 
 export type UserCodeWatch = {
-  beginCall(): void;
+  /** In a check, which is an invariant or the goal, a failed `console.assert` throws. */
+  beginCall(isCheck: boolean): void;
   /** Calls off the work that the call has started, and returns the first piece of it. */
   endCall(): EscapedWork | null;
   hasPrivateFields(value: object): boolean;
@@ -29,8 +30,8 @@ export function setUserCodeWatch(next: UserCodeWatch | null): UserCodeWatch | nu
 }
 
 /** Runs `call`, which must start no work of ours. `onEscape` is called even if `call` throws. */
-export function watchCall<Result>(call: () => Result, onEscape: (work: EscapedWork) => void): Result {
-  watch?.beginCall();
+export function watchCall<Result>(call: () => Result, onEscape: (work: EscapedWork) => void, isCheck = false): Result {
+  watch?.beginCall(isCheck);
   try {
     return call();
   } finally {

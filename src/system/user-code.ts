@@ -3,10 +3,20 @@ import { setUserCodeWatch, type UserCodeWatch } from '../paxos/user-code-watch.j
 import { callWatched, silenceExit } from './call-watch.js';
 import { beginCall, endCall, watchForEscapes } from './escaped-work.js';
 import { inspectForPrivateFields } from './private-fields.js';
-import { captureConsole, type Print } from './user-console.js';
+import { captureConsole, type Print, setAssertsThrow } from './user-console.js';
 import { watchdog } from './watchdog.js';
 
-const watch: UserCodeWatch = { beginCall, endCall, hasPrivateFields: inspectForPrivateFields };
+const watch: UserCodeWatch = {
+  beginCall(isCheck) {
+    setAssertsThrow(isCheck);
+    beginCall();
+  },
+  endCall() {
+    setAssertsThrow(false);
+    return endCall();
+  },
+  hasPrivateFields: inspectForPrivateFields,
+};
 
 type End = ReturnType<typeof watchdog>;
 

@@ -1,5 +1,6 @@
 /** Keeps what a user's code prints away from the terminal. */
-import { Console } from 'node:console';
+import nodeConsole, { Console } from 'node:console';
+import { format } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { replaceValues } from './replace-property.js';
 
@@ -8,6 +9,12 @@ export type Print = (line: string) => void;
 /** The code may keep `console.log` in a variable. So there is one console, which follows the capture of the moment. */
 let capture: Print | null = null;
 let userConsole: Console | null = null;
+let doAssertsThrow = false;
+
+/** Says whether a failed `console.assert` throws, as `assert` does. It holds at most until the capture ends. */
+export function setAssertsThrow(doThrow: boolean): void {
+  doAssertsThrow = doThrow;
+}
 
 /** Under Jest we run in a realm of our own, and a file that Node.js has loaded runs in this one. */
 const mainRealm: typeof globalThis = runInThisContext('globalThis');
@@ -17,8 +24,10 @@ export function captureConsole(print: Print): () => void {
   const outer = capture;
   const stream = { write } as NodeJS.WriteStream;
   userConsole ??= new Console({ stdout: stream, stderr: stream, colorMode: false, ignoreErrors: false });
+  userConsole.warn = warn;
   capture = print;
   const restorers = [
+    replaceValues(nodeConsole, { warn }),
     replaceValues(globalThis, { console: userConsole }),
     replaceValues(mainRealm, { console: userConsole }),
     replaceValues(process.stdout, { write }),
@@ -27,8 +36,19 @@ export function captureConsole(print: Print): () => void {
   ];
   return () => {
     capture = outer;
+    doAssertsThrow = false;
     for (const restore of restorers) restore();
   };
+}
+
+/** A failed `assert` of a console calls its `warn`. So this also sees an `assert` that was imported from `node:console`. */
+function warn(...parts: readonly unknown[]): void {
+  if (doAssertsThrow && typeof parts[0] === 'string' && parts[0].startsWith('Assertion failed')) {
+    const error = Object.assign(new Error(format(...parts)), { name: 'AssertionError' });
+    Error.captureStackTrace(error, warn);
+    throw error;
+  }
+  userConsole?.error(...parts);
 }
 
 function write(chunk: string | Uint8Array): boolean {
