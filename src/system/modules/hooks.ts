@@ -85,11 +85,17 @@ const resolveNumbered: ResolveHookSync = (specifier, context, next) => {
   if (number === undefined) return next(specifier, context);
   const isRelative = specifier.startsWith('.');
   // TypeScript lets `./a` and `./a.js` stand for `./a.ts`.
-  const others =
+  const names =
     isRelative && isTypeScript(fileURLToPath(parentURL))
-      ? [specifier.replace(/\.([cm]?)js$/, '.$1ts'), `${specifier}.ts`, `${specifier}.js`, `${specifier}/index.ts`]
-      : [];
-  const found = firstResolved([specifier, ...others], (name) => next(name, context));
+      ? [
+          specifier.replace(/\.([cm]?)js$/, '.$1ts'),
+          specifier,
+          `${specifier}.ts`,
+          `${specifier}.js`,
+          `${specifier}/index.ts`,
+        ]
+      : [specifier];
+  const found = firstResolved(names, (name) => next(name, context));
   const isUsers =
     /^file:[^?]*$/.test(found.url) &&
     (isRelative || latestUrls.has(found.url) || !found.url.includes('/node_modules/'));
