@@ -4,10 +4,12 @@
  */
 import { resolve } from 'node:path';
 import { userCodeLimitMs } from '../paxos/user-error.js';
+import { exportedParts } from '../paxos/user-exports.js';
 import {
   type AppCalls,
   customApp,
   registerCustomApp,
+  stateMachineNames,
   stateMachineProblem,
   type UserStateMachine,
 } from '../protocols/log/core/apps/custom.js';
@@ -17,14 +19,15 @@ import { importSameModule, type UserModule } from './user-module.js';
 type UserFile = { readonly path: string; readonly digests: UserModule['digests'] };
 
 /** `file` is null for a state machine that a program has passed to the library. */
-export function installApp(given: unknown, file: UserFile | null = null): void {
+export function installApp(exported: unknown, file: UserFile | null = null): void {
+  const given = exportedParts(exported, stateMachineNames);
   const problem = runRepeatable(() => stateMachineProblem(given, appCalls), userCodeLimitMs);
   if (problem !== null) throw new Error(problem);
   registerCustomApp({ stateMachine: given as UserStateMachine, file, calls: appCalls });
 }
 
-export const installAppModule = ({ main, digests }: UserModule, path: string): void =>
-  installApp(main, { path: resolve(path), digests });
+export const installAppModule = ({ exports, digests }: UserModule, path: string): void =>
+  installApp(exports, { path: resolve(path), digests });
 
 /** In a worker or a thread. Replicas with other code than the checker's would be accused of not being deterministic. */
 export async function loadSameApp({ path, digests }: UserFile): Promise<void> {

@@ -9,6 +9,7 @@ import type { UserProtocol } from '../../src/protocols/own/core/user-protocol.js
 import { deathShareOf, deathsOfSeed, runWithDeaths } from '../../src/protocols/own/lab/deaths.js';
 import { noFaults } from '../../src/protocols/own/lab/protocol-faults.js';
 import { isFailure, runInMode, searchModes } from '../../src/protocols/own/lab/search.js';
+import { readProtocol } from '../../src/protocols/own/core/read-protocol.js';
 import { requireUserModule } from '../../src/system/user-module.js';
 import { watchdog } from '../../src/system/watchdog.js';
 import { isLong, testSeeds } from '../seeds.js';
@@ -39,7 +40,7 @@ type Change = (typeof changes)[number];
 function applied({ example, number, diffs }: Change): UserProtocol {
   const file = join(folder, `${number}-${example}`);
   writeFileSync(file, diffs.reduce(patched, read(`examples/${example}`)));
-  return requireUserModule(file, () => {}).main as UserProtocol;
+  return readProtocol(requireUserModule(file, () => {}).exports);
 }
 
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, index) => index + 1);

@@ -15,7 +15,7 @@ async function load(files) {
   for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
   const loaded = await importUserModule('main.mjs', () => {}).catch((error) => error);
   const names = Object.keys(loaded.digests ?? {}).map((path) => basename(path)).sort();
-  process.stdout.write((loaded.message ?? loaded.main.value + ' ' + names) + '\\n');
+  process.stdout.write((loaded.message ?? loaded.exports.value + ' ' + names) + '\\n');
 }
 const version = (n) => ({
   'b.mjs': 'export default ' + n,

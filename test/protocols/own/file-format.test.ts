@@ -6,7 +6,7 @@ import { nodesNeededOf, protocolWarnings } from '../../../src/protocols/own/core
 const main = { nodes: 3, nodesNeeded: 2, create: () => ({}) };
 
 test.each([{ paxosTuiFormat: 2 }, {}])('a file with %o has all features, and gets no warning', (mark) => {
-  const protocol = readProtocol({ main: { ...main, ...mark } });
+  const protocol = readProtocol({ ...main, ...mark });
   expect(nodesNeededOf(protocol)).toBe(2);
   expect(protocolWarnings(protocol)).toEqual([]);
 });
@@ -18,6 +18,6 @@ test.each([
   [2.5, 'found 2.5'],
   [null, 'found null'],
 ])('the format %o is refused, in the protocol and beside it', (paxosTuiFormat, reason) => {
-  expect(() => readProtocol({ main: { ...main, paxosTuiFormat } })).toThrow(reason);
-  expect(() => readProtocol({ main, exports: { paxosTuiFormat } })).toThrow(reason);
+  expect(() => readProtocol({ default: { ...main, paxosTuiFormat } })).toThrow(reason);
+  expect(() => readProtocol({ default: main, paxosTuiFormat })).toThrow(reason);
 });

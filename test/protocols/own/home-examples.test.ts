@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { exampleProtocols } from '../../../src/cli/basics/example-protocols.js';
 import { installationAt } from '../../../src/cli/on-computer.js';
 import { loadRun } from '../../../src/cli/basics/load-run.js';
+import { readProtocol } from '../../../src/protocols/own/core/read-protocol.js';
 import { requireUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
-import type { UserProtocol } from '../../../src/protocols/own/core/user-protocol.js';
 import { noFaults } from '../../../src/protocols/own/lab/protocol-faults.js';
 import { runProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import { createMachine } from '../../../src/protocols/machines.js';
@@ -51,7 +51,7 @@ async function simulateRaft(overrides: readonly string[] = []) {
 
 test('at full speed, the dashboard takes the steps that `sim` takes with the same seed', { tags: 'slow' }, async () => {
   const { recordsUpTo } = await simulateRaft(['pace=full']);
-  const protocol = requireUserModule(`${installation.examplesFolder}/raft.mjs`, () => {}).main as UserProtocol;
+  const protocol = readProtocol(requireUserModule(`${installation.examplesFolder}/raft.mjs`, () => {}).exports);
   const { records } = runProtocol({ protocol, name: 'raft', seed: 1, watchdog }, noFaults);
   const firstSteps = (all: readonly TraceRecord[]) => all.filter(({ kind }) => kind === 'step').slice(0, 60);
   expect(firstSteps(recordsUpTo(200))).toEqual(firstSteps(records));

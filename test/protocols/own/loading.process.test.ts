@@ -10,6 +10,9 @@ const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }');
 writeFileSync(join(folder, 'choice.ts'), '\n\nexport enum Choice { Tea }');
+writeFileSync(join(folder, 'rule.ts'), "export const rule: string = 'edited';");
+writeFileSync(join(folder, 'rule.js'), "export const rule = 'compiled';");
+writeFileSync(join(folder, 'types.ts'), 'export type Value = string;');
 
 const compileAdvice = 'use a plain object or field, or compile the file and pass the result';
 
@@ -29,6 +32,19 @@ test.each([
   ['prints.mjs', `console.log('\\x1b[2J');\n${deciding("console.log('\\x1b[2J') ?? 1")}`, 0, 'n0  \\x1b[2J'],
   ['exits.mjs', '\nprocess.exit(0);', 2, 'throw an error instead (at exits.mjs:2)'],
   ['lacks.mjs', "import './value';", 2, 'lacks.mjs imports value, but there is no such file'],
+  ['stale.ts', `import { rule } from './rule.js';\n${deciding('rule')}`, 0, 'decides edited'],
+  ['plain.mjs', `import { rule } from './rule.js';\n${deciding('rule')}`, 0, 'decides compiled'],
+  ['typed.ts', `export * from './types.js';\n${deciding('7')}`, 0, 'decides 7'],
+  ['package.mjs', "import '@scope/absent';", 2, 'imports the package "@scope/absent", which is not installed'],
+  ['at.ts', "import '@/value';", 2, 'at.ts imports "@/value", which is neither a file nor a package'],
+  ['tilde.cts', "require('~/value');", 2, 'does not read the "paths" of tsconfig.json'],
+  ['twice.mjs', `${deciding('7')}\nexport default { nodes: 2 };`, 2, '"nodes" has one value as a named export'],
+  [
+    'asserts.mjs',
+    `import { assert } from 'node:console';\n${deciding('7')}\nexport const invariants = { odd: () => assert(false) };`,
+    1,
+    'Assertion failed (at asserts.mjs:4)',
+  ],
   ['enum.ts', `\nenum A { B }\n${deciding('A.B')}`, 2, `(at enum.ts:2); ${compileAdvice}`],
   ["it's.cts", 'enum A { B }\n__dirname;', 2, `(at it's.cts:1); ${compileAdvice}`],
   ['field.mts', 'class A {\n  constructor(private b: number) {}\n}', 2, `(at field.mts:2); ${compileAdvice}`],

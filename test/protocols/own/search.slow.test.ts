@@ -14,6 +14,7 @@ import { drawProtocolFaults } from '../../../src/protocols/own/lab/protocol-faul
 import { runProtocol, walkProtocol } from '../../../src/protocols/own/lab/run-protocol.js';
 import { firstDifference, isFailure, runInMode, shrinkFailure } from '../../../src/protocols/own/lab/search.js';
 import { finishShrinking } from '../../../src/protocols/own/lab/shrink.js';
+import { readProtocol } from '../../../src/protocols/own/core/read-protocol.js';
 import { requireUserModule } from '../../../src/system/user-module.js';
 import { watchdog } from '../../../src/system/watchdog.js';
 import { isFuzzing, isLong, testSeed, testSeeds } from '../../seeds.js';
@@ -45,7 +46,7 @@ const bugs: readonly { bug: RaftBug; seed: number; invariant: string | undefined
 ];
 
 test.each(bugs)('$bug: walk $seed finds it, and shrinks to $stepsMax steps', ({ bug, seed, invariant, stepsMax }) => {
-  const setup = setupOf(requireUserModule(writeBrokenRaft(folder, bug), () => {}).main, seed);
+  const setup = setupOf(readProtocol(requireUserModule(writeBrokenRaft(folder, bug), () => {}).exports), seed);
   const { run, isByHand } = shrunk(setup, 'strokes', walkProtocol(setup));
   expect([isByHand, run.verdict.violations]).toMatchObject([true, [{ property: 'invariants', text: invariant }]]);
   expect(run.events).toBeLessThanOrEqual(stepsMax);

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { UserProtocol } from '../../../../src/protocols/own/core/user-protocol.js';
 import type { ProtocolRun, ProtocolSetup } from '../../../../src/protocols/own/lab/run-protocol.js';
 import type { Ingredient } from '../../../../src/protocols/own/lab/turns/styles.js';
+import { readProtocol } from '../../../../src/protocols/own/core/read-protocol.js';
 import { requireUserModule } from '../../../../src/system/user-module.js';
 import { watchdog } from '../../../../src/system/watchdog.js';
 
@@ -85,7 +86,7 @@ export function changedProtocol(change: Change): UserProtocol {
   try {
     const file = join(folder, `${change.name}.mjs`);
     writeFileSync(file, changedText(change));
-    return requireUserModule(file, () => {}).main as UserProtocol;
+    return readProtocol(requireUserModule(file, () => {}).exports);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -28,6 +28,14 @@ export type UserStateMachine = {
   readonly commands?: readonly string[];
 };
 
+export const stateMachineNames = Object.keys({
+  create: true,
+  apply: true,
+  snapshot: true,
+  restore: true,
+  commands: true,
+} satisfies Record<keyof UserStateMachine, true>);
+
 /** The way into a user's code, which keeps it from hanging and from writing to the terminal. */
 export type AppCalls = {
   /** If the call never returns, the run ends with what `describe` says of it. */
@@ -136,12 +144,14 @@ const createState = (app: CalledApp): unknown => callUser(app, 'create', null, (
 
 function saveState(app: CalledApp, state: unknown): string {
   const { snapshot } = app.stateMachine;
-  return snapshot === undefined ? plainDataText(state) : callUser(app, 'snapshot', null, () => String(snapshot(state)));
+  return snapshot === undefined
+    ? plainDataText(state)
+    : callUser(app, 'snapshot', null, () => String(snapshot.call(app.stateMachine, state)));
 }
 
 function restoreState(app: CalledApp, text: string): unknown {
   const { restore = JSON.parse } = app.stateMachine;
-  return callUser(app, 'restore', `given ${text.slice(0, 200)}`, () => restore(text));
+  return callUser(app, 'restore', `given ${text.slice(0, 200)}`, () => restore.call(app.stateMachine, text));
 }
 
 /**
@@ -173,7 +183,8 @@ export function stateMachineProblem(given: unknown, calls: AppCalls): string | n
   const app = { stateMachine: given as UserStateMachine, calls };
   try {
     const state = createState(app);
-    for (const command of commands) callUser(app, 'apply', givenCommand(command), () => apply(state, command));
+    for (const command of commands)
+      callUser(app, 'apply', givenCommand(command), () => apply.call(given, state, command));
     const saved = saveState(app, state);
     const again = saveState(app, restoreState(app, saved));
     return again === saved ? null : `restore() must undo snapshot(), but the state ${saved} came back as ${again}`;
