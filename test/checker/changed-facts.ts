@@ -10,7 +10,12 @@ import type { ProtocolEventsRecord, ProtocolEvent, StepRecord, TraceRecord } fro
 type Changed<Fact> = (fact: Fact, record: StepRecord) => readonly Fact[] | null;
 
 /** A change to a step: to one of its effects, or to a record that the node recovered from its disk. */
-export type StepChange = { readonly effect?: Changed<Effect>; readonly held?: Changed<PersistRecord> };
+export type StepChange = {
+  readonly effect?: Changed<Effect>;
+  readonly held?: Changed<PersistRecord>;
+  /** Replaces all effects of a step, or returns null. */
+  readonly step?: (record: StepRecord) => readonly Effect[] | null;
+};
 
 export type FactChange = (fact: ProtocolEvent, record: ProtocolEventsRecord) => readonly ProtocolEvent[] | null;
 
@@ -57,7 +62,7 @@ export function held<Type extends PersistRecord['type']>(
 /** Returns up to `most` recordings, each changed at one place. The places are spread over the recording. */
 export function wrongRuns(
   records: readonly TraceRecord[],
-  { effect: ofEffect, held: ofDisk }: StepChange,
+  { effect: ofEffect, held: ofDisk, step: ofStep }: StepChange,
   most: number,
 ): readonly (readonly TraceRecord[])[] {
   const versions: { readonly at: number; readonly record: TraceRecord }[] = [];
@@ -66,6 +71,8 @@ export function wrongRuns(
     for (const effects of ofEffect === undefined ? [] : replaced(record.effects, (fact) => ofEffect(fact, record))) {
       versions.push({ at, record: { ...record, effects } });
     }
+    const allEffects = ofStep?.(record) ?? null;
+    if (allEffects !== null) versions.push({ at, record: { ...record, effects: allEffects } });
     const { input } = record;
     if (ofDisk === undefined || input.type !== 'boot') continue;
     for (const recovered of replaced(input.recovered, (fact) => ofDisk(fact, record))) {

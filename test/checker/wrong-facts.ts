@@ -52,6 +52,14 @@ const withOtherDisk = (configuration: MemberConfiguration): MemberConfiguration 
   members: configuration.members.map((member, place) => (place === 0 ? { ...member, disk: 'f'.repeat(16) } : member)),
 });
 
+const storesSlotVote = (fact: Effect): boolean => fact.type === 'persist' && fact.record.type === 'log-accepted';
+const sendsSlotVote = (fact: Effect): boolean =>
+  fact.type === 'send' && (fact.message.type === 'slot-accepted' || fact.message.type === 'broadcast-accepted');
+const withoutVote: StepChange = {
+  step: ({ effects }) =>
+    effects.some(storesSlotVote) ? effects.filter((fact) => !storesSlotVote(fact) && !sendsSlotVote(fact)) : null,
+};
+
 const decree = wrong<StepChange>('decrees');
 export const wrongDecrees: readonly Wrong<StepChange>[] = [
   decree(
@@ -249,8 +257,8 @@ export const wrongLogs: readonly Wrong<StepChange>[] = [
   ),
   log(
     'learned-means-chosen',
-    'a vote that the quorum needs is not reported',
-    written('log-accepted', () => []),
+    'a vote that the quorum needs is neither stored nor sent',
+    withoutVote,
     'each vote is needed',
   ),
   log(
@@ -304,8 +312,8 @@ export const wrongGroups: readonly Wrong<StepChange>[] = [
   ),
   group(
     'learned-means-chosen',
-    'a vote that the quorum needs is not reported',
-    written('log-accepted', () => []),
+    'a vote that the quorum needs is neither stored nor sent',
+    withoutVote,
     'two acceptors',
   ),
   group(

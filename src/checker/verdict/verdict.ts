@@ -62,8 +62,6 @@ export type EvidenceSubject = {
   readonly nodes?: readonly NodeId[];
   /** Whether the violation needs this node. If any evidence says so, the rest of it is only background. */
   readonly isCulprit?: true;
-  /** The node that a scenario's `verdict` lists for this evidence, where the frozen notation has another than `node`. */
-  readonly listedNode?: NodeId | null;
 };
 
 /** The key under which `Evidence` stores its `EvidenceSubject`. A symbol keeps the field out of JSON output. */

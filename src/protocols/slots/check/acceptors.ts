@@ -26,7 +26,7 @@ export type DurableState = {
 export type Acceptor = {
   readonly node: NodeId;
   readonly disk: string;
-  /** The highest promise that the acceptor itself reported. Accepting a proposal counts as promising its ballot. */
+  /** The highest promise that the acceptor has stored or sent. Accepting a proposal counts as promising its ballot. */
   promised: ValueWithEvidence<Ballot> | null;
   /**
    * The highest ballot that this acceptor promised or voted for in a step whose trace record is lost. The checker
@@ -173,7 +173,7 @@ export class Acceptors {
     this.violations.addViolation('promise-monotone', text, this.#promisedEvidence(node, promised), second);
   }
 
-  /** Checks a vote that the acceptor persisted. The ballot of the vote must not be lower than the promised ballot. */
+  /** Checks a vote that the acceptor casts. The ballot of the vote must not be lower than the promised ballot. */
   recordAccepted(acceptor: Acceptor, ballot: Ballot, slot: number, what: () => string, origin: EvidenceRecord): void {
     const { promised, node } = acceptor;
     const order = promised === null ? 1 : compareBallots(ballot, promised.value);
@@ -269,10 +269,9 @@ export class Configurations {
     return isSeated;
   }
 
-  /** Why an acceptor that was never a member has no vote: the members include its node with another disk, or not at all. */
-  outsiderReason({ node }: Acceptor): DiscountReason {
-    const isListed = this.#known.some(({ value }) => value.members.some((member) => member.node === node));
-    return isListed ? 'lost-disk' : 'not-member';
+  /** Whether the node was a member in some configuration, with any disk. */
+  wasEverListed(node: NodeId): boolean {
+    return this.#known.some(({ value }) => value.members.some((member) => member.node === node));
   }
 
   /**
@@ -348,6 +347,16 @@ export class Configurations {
 export function isMemberOf({ members }: MemberConfiguration, { node, disk }: Acceptor): boolean {
   for (const member of members) if (member.node === node && member.disk === disk) return true;
   return false;
+}
+
+/** Why a vote or promise does not count in a slot with these members. Undefined if it does, or may for want of a disk. */
+export function outsiderReason(
+  { members }: MemberConfiguration,
+  { node, disk }: { readonly node: NodeId; readonly disk: string | undefined },
+): DiscountReason | undefined {
+  const member = members.find((each) => each.node === node);
+  if (member === undefined) return 'not-member';
+  return disk === undefined || disk === member.disk ? undefined : 'lost-disk';
 }
 
 export function countMemberVotes(configuration: MemberConfiguration, voters: readonly Acceptor[]): number {

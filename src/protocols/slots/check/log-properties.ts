@@ -19,15 +19,7 @@ import {
 import { formatList } from '../../../views/words/words.js';
 import { type Acceptor, Acceptors, Configurations } from './acceptors.js';
 import { PendingQuorums, PromiseCrossCheck, ReportTimes } from './pending.js';
-import {
-  ChosenValues,
-  type Candidate,
-  discountVote,
-  recordValueText,
-  type SlotHistory,
-  SlotLedger,
-  valueTextOf,
-} from './slots.js';
+import { ChosenValues, type Candidate, recordValueText, type SlotHistory, SlotLedger, valueTextOf } from './slots.js';
 import { PhaseOne } from './phase-one.js';
 import { AppliedSlots, type ReportedSnapshot, type RecomputeDigest } from './applied-slots.js';
 
@@ -139,10 +131,17 @@ export class LogProperties {
     text: string | null,
     origin: EvidenceRecord,
   ): Candidate | null {
-    return this.#candidate(ballot, slot, digest, text, origin);
+    const history = this.slots.historyOf(slot);
+    if (history === null) {
+      if (this.slots.isForgotten(slot)) this.violations.addSkippedCheck(forgottenSlotText('a leader proposed', slot));
+      else this.chosenValues.judgeRetiredSlot(slot, { ballot, digest, origin });
+      return null;
+    }
+    if (text !== null) recordValueText(history, digest, text);
+    return this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
   }
 
-  /** Records that an acceptor wrote a proposal to disk. That write counts as the acceptor's vote. */
+  /** Checks and records a vote that an acceptor casts in this step, by storing or by sending it. */
   recordAccepted(
     acceptor: Acceptor,
     ballot: Ballot,
@@ -154,13 +153,8 @@ export class LogProperties {
     const words = (): string =>
       slotProposalText(this.violations.batchOrDigestText(digest, text), slot, this.violations.ballotText(ballot));
     this.acceptors.recordAccepted(acceptor, ballot, slot, words, origin);
-    if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null) {
-      const history = this.slots.findHistory(slot);
-      const reason = this.configurations.outsiderReason(acceptor);
-      if (history !== null) discountVote(history, { acceptor: acceptor.node, reason, ballot, digest });
+    if (!this.configurations.wasEverMember(acceptor) && this.configurations.latest !== null)
       this.#reportVoteOfNonMember(acceptor, slot, words(), origin);
-      return;
-    }
     this.recordVote(acceptor, ballot, slot, digest, text, origin);
   }
 
@@ -180,10 +174,6 @@ export class LogProperties {
     }
     if (text !== null && history.textDigest !== digest) recordValueText(history, digest, text);
     const candidate = this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
-    if (candidate === null) {
-      discountVote(history, { acceptor: acceptor.node, reason: 'second-value', ballot, digest });
-      return;
-    }
     this.chosenValues.recordVote(history, candidate, acceptor, origin);
     if (history.firstAppliedBy !== null) this.#judgeSeat(history, candidate, acceptor, origin);
   }
@@ -276,26 +266,9 @@ export class LogProperties {
     this.promiseCrossCheck.recordCountedPromises(leader, ballot, known, origin);
   }
 
-  #candidate(
-    ballot: Ballot,
-    slot: Slot,
-    digest: number,
-    text: string | null,
-    origin: EvidenceRecord,
-  ): Candidate | null {
-    const history = this.slots.historyOf(slot);
-    if (history === null) {
-      if (this.slots.isForgotten(slot)) this.violations.addSkippedCheck(forgottenSlotText('a leader proposed', slot));
-      else this.chosenValues.judgeRetiredSlot(slot, { ballot, digest, origin });
-      return null;
-    }
-    if (text !== null) recordValueText(history, digest, text);
-    return this.chosenValues.getOrAddCandidate(history, ballot, digest, origin);
-  }
-
   #reportVoteOfNonMember(acceptor: Acceptor, slot: Slot, words: string, origin: EvidenceRecord): void {
     const label = this.violations.label(acceptor.node);
-    const hasLostDisk = this.configurations.outsiderReason(acceptor) === 'lost-disk';
+    const hasLostDisk = this.configurations.wasEverListed(acceptor.node);
     const rule = `Only members may vote${hasLostDisk ? ', and a node that loses its disk is no longer a member' : ''}`;
     const text = `${label} accepts ${words}, but is not a member of the cluster. ${rule}`;
     const first = evidence(origin, `no member list includes ${label}${hasLostDisk ? ' with its current disk' : ''}`, {
@@ -319,9 +292,9 @@ export class LogProperties {
     if (this.isBroadcast) return;
     const { ballot, digest } = candidate;
     const configuration = this.configurations.configurationAt(history.slot);
-    // Here we check only that the voter's node id belongs to a member. The voter's disk id is checked in
-    // `recordAccepted`.
+    // A node that was added again may answer in a slot of its old disk. That vote does not count, but breaks no rule.
     if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
+    if (!this.configurations.wasEverMember(acceptor)) return; // `recordAccepted` reports this voter.
     const label = this.violations.label(acceptor.node);
     const value = this.violations.batchOrDigestText(digest, valueTextOf(history, digest));
     const what = slotProposalText(value, history.slot, this.violations.ballotText(ballot));
@@ -333,12 +306,7 @@ export class LogProperties {
     );
     // The record of a later configuration may be missing.
     const vote = candidate.votes[candidate.voters.indexOf(acceptor)] ?? origin;
-    this.violations.addMissingEvent(
-      'membership',
-      text,
-      first,
-      evidence(vote, `${label} accepted ${what}`, { listedNode: origin.node }),
-    );
+    this.violations.addMissingEvent('membership', text, first, evidence(vote, `${label} accepted ${what}`));
   }
 
   /** Checks that the initial members and their quorums are those of the preset. */

@@ -29,7 +29,9 @@ import {
 } from '../../../checker/certificate/decree-events.js';
 import type { DiscountReason } from '../../../checker/verdict/counting.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
+import { outsiderReason } from './acceptors.js';
 import { diskContentOf } from './recovery.js';
+import { askedValue } from './step-reader.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
 import { StartDisks } from '../../../views/trace/start-disks.js';
 import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
@@ -44,6 +46,8 @@ type PromiseReport = {
   readonly firstSlot: number;
   readonly proposalsBySlot: Map<number, Proposal>;
 };
+
+type VoteMessage = Message & { type: 'slot-accepted' | 'broadcast-accepted' };
 
 const ballotsMax = 32;
 const callsMax = 20_000;
@@ -78,14 +82,7 @@ export class SlotEventsFold {
   /** Returns undefined for a member, and also if the records do not show the slot's members. */
   #outsiderReason(node: NodeId, disk: string | undefined, slot: number): DiscountReason | undefined {
     const configuration = this.#configurations.findLast(({ from }) => from <= slot);
-    if (configuration === undefined) return undefined;
-    if (!configuration.members.some((member) => member.node === node)) return 'not-member';
-    // All lists of a broadcast begin at slot 0. A disk that joins a log later has no vote in this slot.
-    const isKnown = this.#configurations.some(
-      ({ from, members }) =>
-        from === configuration.from && members.some((each) => each.node === node && each.disk === disk),
-    );
-    return disk === undefined || isKnown ? undefined : 'lost-disk';
+    return configuration && outsiderReason(configuration, { node, disk });
   }
 
   promisesIn(): HighestPromises {
@@ -131,13 +128,11 @@ export class SlotEventsFold {
     if (message.type === 'slot-promise' && nodeOfMemberId(message.ballot.node) === record.node)
       this.#promisePart(record, input, message);
     if (message.type !== 'slot-accepted' && message.type !== 'broadcast-accepted') return;
-    const digests = message.type === 'broadcast-accepted' ? message.digests : null;
-    const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
-    for (let index = 0; index < count; index++) {
-      const events = this.latest.getOrAdd(decreeNumber(message.first + index));
+    for (const [slot, digest] of votedSlots(message)) {
+      const events = this.latest.getOrAdd(slot);
       if (events === null) continue;
       events.votesReceivedBy(record, message.ballot).add(from);
-      const proposal = senderLost ? proposalAt(events, message.ballot, digests?.[index]) : null;
+      const proposal = senderLost ? proposalAt(events, message.ballot, digest) : null;
       if (proposal !== null)
         events.recordVote(proposal, { acceptor: from, atMs: record.atMs, promised: null, heardBy: record.node });
     }
@@ -183,8 +178,9 @@ export class SlotEventsFold {
         this.#propose(record, event);
         break;
       case 'send': {
-        // A broken leader may send another value when it resends a proposal.
         const { message } = event;
+        if (message.type === 'slot-accepted' || message.type === 'broadcast-accepted') this.#sentVote(record, message);
+        // A broken leader may send another value when it resends a proposal.
         if (message.type !== 'slot-accept') break;
         for (const [index, value] of message.values.entries()) {
           const decree = decreeNumber(message.first + index);
@@ -213,6 +209,29 @@ export class SlotEventsFold {
     }
   }
 
+  /** A vote that was sent counts even if it was not stored, unless it is below the acceptor's promise. */
+  #sentVote(record: StepRecord, message: VoteMessage): void {
+    const { node, atMs } = record;
+    const { ballot } = message;
+    const before = this.#highestPromises.beforeVoteOf(node);
+    const isFeigned = before.promised !== null && compareBallots(ballot, before.promised) < 0;
+    const vote: Vote = {
+      acceptor: node,
+      atMs,
+      ...before,
+      heardBy: null,
+      ...(isFeigned && { discountReason: 'refused' }),
+    };
+    this.#disksOfVotes.set(vote, this.#disks.diskAt(record));
+    for (const [slot, digest] of votedSlots(message)) {
+      const events = this.latest.eventsOf(slot);
+      const value = digest === undefined ? askedValue(record, ballot, slot) : undefined;
+      const proposal = value === undefined ? events && proposalAt(events, ballot, digest) : { ballot, value };
+      if (proposal !== null) events?.recordVote(proposal, vote);
+    }
+    this.#highestPromises.record(node, ballot);
+  }
+
   #propose(record: StepRecord, { decree, proposal, adoptedFrom }: StepEvent & { type: 'propose' }): void {
     const events = this.latest.getOrAdd(decree);
     if (events === null) return;
@@ -229,10 +248,17 @@ export class SlotEventsFold {
 
 const promisesKey = (ballot: Ballot, { incarnation }: StepRecord): string => `${formatBallot(ballot)} ${incarnation}`;
 
+/** The slots of a vote, each with the digest of its value if the vote has one. */
+function votedSlots(message: VoteMessage): readonly (readonly [Decree, number | undefined])[] {
+  const digests = message.type === 'slot-accepted' ? new Array<undefined>(message.count) : message.digests;
+  return Array.from(digests, (digest: number | undefined, index) => [decreeNumber(message.first + index), digest]);
+}
+
+/** A vote in a log names no value, so it tells nothing in a ballot that has several. */
 function proposalAt({ proposals }: DecreeEvents, ballot: Ballot, digest: number | undefined): Proposal | null {
-  for (const { proposal } of proposals.values()) {
-    if (compareBallots(proposal.ballot, ballot) !== 0) continue;
-    if (digest === undefined || digest === digestOfText(proposal.value)) return proposal;
-  }
-  return null;
+  const fitting = [...proposals.values()]
+    .map(({ proposal }) => proposal)
+    .filter((each) => compareBallots(each.ballot, ballot) === 0)
+    .filter(({ value }) => digest === undefined || digest === digestOfText(value));
+  return fitting.length === 1 ? (fitting[0] ?? null) : null;
 }

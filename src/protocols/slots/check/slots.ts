@@ -15,10 +15,12 @@ import {
 import { type Acceptor, type Configurations, countMemberVotes } from './acceptors.js';
 import { keepNewest } from '../../../collections/update.js';
 import { formatList } from '../../../views/words/words.js';
-import type { Discounted } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 
-/** A value that was proposed in one ballot and slot, and the acceptors that accepted it. */
+/**
+ * A value that was proposed in one ballot and slot, and the acceptors that have stored or sent a vote for it. Only the
+ * votes of the slot's members count. A ballot that is used for two values has two candidates.
+ */
 export type Candidate = {
   readonly ballot: Ballot;
   readonly digest: number;
@@ -30,19 +32,15 @@ export type Candidate = {
   votesUntilChosen: number;
   /** Whether we have checked this proposal against phase 1. Also true if the trace shows too little for the check. */
   isProposalJudged: boolean;
-  /** Whether we have reported that this value conflicts with the slot's chosen value. Prevents a second report. */
-  isConflictReported?: true;
+  /** Whether a quorum accepted this value after another one was chosen in the slot. */
+  isChosenToo?: true;
   /** Whether a node took the value as chosen in this ballot while the slot had no chosen value. */
   isTakenAsChosen?: true;
 };
 
-export type DiscountedVote = Discounted & Pick<Candidate, 'ballot' | 'digest'>;
-
 export type SlotHistory = {
   readonly slot: Slot;
   readonly candidates: Candidate[];
-  /** The votes that were stored, but are in no candidate's `voters`. Each is part of a violation. */
-  discountedVotes?: DiscountedVote[];
   /** The first proposal that a quorum accepted. */
   chosen: Candidate | null;
   /** The first replica that reported the slot as applied, with the digest of the value. */
@@ -199,24 +197,31 @@ export class SlotLedger {
   }
 }
 
-/**
- * Returns what was proposed in this slot at this ballot, or null. A plain loop is used for speed, since this function
- * runs for every vote.
- */
-export function candidateAt(history: SlotHistory, ballot: Ballot): Candidate | null {
-  for (const candidate of history.candidates) if (compareBallots(candidate.ballot, ballot) === 0) return candidate;
+/** A plain loop is used for speed, since this function runs for every vote. */
+export function findCandidate({ candidates }: SlotHistory, ballot: Ballot, digest: number): Candidate | null {
+  for (const candidate of candidates)
+    if (candidate.digest === digest && compareBallots(candidate.ballot, ballot) === 0) return candidate;
   return null;
 }
 
-/** Notes a vote that does not count. A repeated vote keeps its first reason. */
-export function discountVote(history: SlotHistory, vote: DiscountedVote): void {
-  if (discountedVoteOf(history, vote.acceptor, vote.ballot)?.digest === vote.digest) return;
-  history.discountedVotes ??= [];
-  history.discountedVotes.push(vote);
+/** Whether the acceptor has voted in this ballot for the value with this digest, or for any if that is undefined. */
+export function hasVoted(history: SlotHistory, acceptor: Acceptor, ballot: Ballot, digest?: number): boolean {
+  for (const candidate of history.candidates) {
+    const isOfValue = digest === undefined || candidate.digest === digest;
+    if (isOfValue && compareBallots(candidate.ballot, ballot) === 0 && candidate.voters.includes(acceptor)) return true;
+  }
+  return false;
 }
 
-export const discountedVoteOf = (history: SlotHistory, node: NodeId, ballot: Ballot): DiscountedVote | undefined =>
-  history.discountedVotes?.findLast((vote) => vote.acceptor === node && compareBallots(vote.ballot, ballot) === 0);
+/** A vote in a log names no value. Returns the digest that it stands for, unless the ballot has none or several. */
+export function soleDigestAt({ candidates }: SlotHistory, ballot: Ballot): number | undefined {
+  const inBallot = candidates.filter((candidate) => compareBallots(candidate.ballot, ballot) === 0);
+  return inBallot.length === 1 ? inBallot[0]?.digest : undefined;
+}
+
+/** Whether a quorum has accepted this value in the slot, as the first one or not. */
+export const isChosen = ({ chosen, candidates }: SlotHistory, digest: number): boolean =>
+  chosen?.digest === digest || candidates.some((each) => each.isChosenToo === true && each.digest === digest);
 
 /** Cites the record of the acceptor's vote for the candidate. */
 export function voteEvidence(
@@ -226,7 +231,7 @@ export function voteEvidence(
   text: string,
 ): Evidence {
   const vote = votes[voters.indexOf(acceptor)] ?? origin;
-  return evidence(vote, text, { slot, nodes: [acceptor.node], listedNode: origin.node });
+  return evidence(vote, text, { slot, nodes: [acceptor.node] });
 }
 
 export function recordValueText(history: SlotHistory, digest: number, text: string): void {
@@ -272,35 +277,34 @@ export class ChosenValues {
     if (slot > this.#configurationsKnownBelow) this.#configurationsKnownBelow = slot;
   }
 
-  /**
-   * Returns the `Candidate` that collects the votes of this ballot in this slot, and creates it if necessary.
-   *
-   * A second value in the same ballot is a violation. We report it and return null, so that its votes are not counted.
-   */
-  getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate | null {
-    const known = candidateAt(history, ballot);
-    if (known === null) {
-      const candidate: Candidate = {
-        ballot,
-        digest,
-        origin: compactEvidence(origin),
-        voters: [],
-        votes: [],
-        votesUntilChosen: 0,
-        isProposalJudged: false,
-      };
-      history.candidates.push(candidate);
-      if (history.chosen !== null) this.#judgeHigherBallot(history, history.chosen, candidate);
-      return candidate;
-    }
-    if (known.digest === digest) return known;
-    const words = `${this.#words(history, known.digest)} and ${this.#words(history, digest)}`;
-    const ballotText = this.violations.ballotText(ballot);
-    const text = `ballot ${ballotText} is used for two values in slot ${history.slot}: ${words}`;
-    const first = this.#proposalEvidence(history, known);
-    const second = this.#proposalEvidence(history, { ballot, digest, origin });
-    this.violations.addViolation('one-value-per-ballot', text, first, second);
-    return null;
+  /** Returns the `Candidate` that collects the votes for this value in this ballot, and creates it if necessary. */
+  getOrAddCandidate(history: SlotHistory, ballot: Ballot, digest: number, origin: EvidenceRecord): Candidate {
+    const known = findCandidate(history, ballot, digest);
+    if (known !== null) return known;
+    const candidate: Candidate = {
+      ballot,
+      digest,
+      origin: compactEvidence(origin),
+      voters: [],
+      votes: [],
+      votesUntilChosen: 0,
+      isProposalJudged: false,
+    };
+    const rival = history.candidates.find((each) => compareBallots(each.ballot, ballot) === 0);
+    history.candidates.push(candidate);
+    if (rival !== undefined) this.#reportSecondValue(history, rival, candidate);
+    if (history.chosen !== null) this.#judgeHigherBallot(history, history.chosen, candidate);
+    return candidate;
+  }
+
+  #reportSecondValue(history: SlotHistory, first: Candidate, second: Candidate): void {
+    const words = `${this.#words(history, first.digest)} and ${this.#words(history, second.digest)}`;
+    this.violations.addViolation(
+      'one-value-per-ballot',
+      `ballot ${this.violations.ballotText(first.ballot)} is used for two values in slot ${history.slot}: ${words}`,
+      this.#proposalEvidence(history, first),
+      this.#proposalEvidence(history, second),
+    );
   }
 
   /** Checks C1 and C2 in a slot whose history was dropped. A deposed leader may still propose there, in a lower ballot. */
@@ -343,8 +347,8 @@ export class ChosenValues {
       history.chosen = candidate;
       this.onChosen(history);
       for (const other of history.candidates) this.#judgeHigherBallot(history, candidate, other);
-    } else if (chosen.digest !== candidate.digest && candidate.isConflictReported !== true) {
-      candidate.isConflictReported = true;
+    } else if (chosen.digest !== candidate.digest && candidate.isChosenToo !== true) {
+      candidate.isChosenToo = true;
       const words = `${this.#words(history, chosen.digest)} and ${this.#words(history, candidate.digest)}`;
       const text = `two different values are chosen in slot ${slot}: ${words}`;
       const first = this.quorumEvidence(history, chosen);
@@ -378,14 +382,14 @@ export class ChosenValues {
     const what = `${this.#words(history, digest)} in ballot ${this.violations.ballotText(ballot)}`;
     return evidence(
       votes[votesUntilChosen - 1] ?? origin,
-      voters.length === 0 ? `no vote counts for ${what}` : `${who} had accepted ${what}`,
+      voters.length === 0 ? `no acceptor had accepted ${what}` : `${who} had accepted ${what}`,
       { slot: history.slot, nodes },
     );
   }
 
   /** Checks that once a value is chosen, every higher ballot has the same value (invariant C2 above). */
   #judgeHigherBallot(history: SlotHistory, chosen: Candidate, other: Candidate): void {
-    if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) < 0) return;
+    if (other.digest === chosen.digest || compareBallots(other.ballot, chosen.ballot) <= 0) return;
     const lowerBallot = this.violations.ballotText(chosen.ballot);
     const lower = `${this.#words(history, chosen.digest)} was chosen in the lower ballot ${lowerBallot}`;
     const second = this.#proposalEvidence(history, other);
@@ -397,10 +401,7 @@ export class ChosenValues {
     );
   }
 
-  #proposalEvidence(
-    history: SlotHistory,
-    { ballot, digest, origin }: Pick<Candidate, 'ballot' | 'digest' | 'origin'>,
-  ): Evidence {
+  #proposalEvidence(history: SlotHistory, { ballot, digest, origin }: Candidate): Evidence {
     const what = `ballot ${this.violations.ballotText(ballot)} was used for ${this.#words(history, digest)}`;
     return evidence(origin, `${what} in slot ${history.slot}`, { slot: history.slot });
   }

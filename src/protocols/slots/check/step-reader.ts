@@ -18,17 +18,18 @@ import { nodeOfMemberId } from '../../../paxos/members.js';
 import { digestOfText } from '../../../paxos/encoding/digest.js';
 import type { StepRecord, ProtocolEventsRecord, ProtocolEvent } from '../../../schema/trace.js';
 import { evidence, slotProposalText } from '../../../checker/verdict/violations.js';
-import { discountReasonText } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import type { Acceptor } from './acceptors.js';
 import type { LogProperties } from './log-properties.js';
 import { updateDurableState, judgeBoot, judgeCheckpoint } from './recovery.js';
 import {
   type Candidate,
-  candidateAt,
-  discountedVoteOf,
+  findCandidate,
+  hasVoted,
+  isChosen,
   recordValueText,
   type SlotHistory,
+  soleDigestAt,
   valueTextOf,
   voteEvidence,
 } from './slots.js';
@@ -109,7 +110,9 @@ function readEffect(logProperties: LogProperties, record: StepRecord, effect: Ef
       break;
     case 'decide': {
       const history = logProperties.slots.findHistory(effect.decree);
-      const candidate = history?.chosen === null ? candidateAt(history, effect.proposal.ballot) : null;
+      if (history?.chosen !== null) break;
+      const { ballot, value } = effect.proposal;
+      const candidate = findCandidate(history, ballot, logProperties.slots.digestOf(effect.decree, value));
       if (candidate !== null) candidate.isTakenAsChosen = true;
       break;
     }
@@ -173,7 +176,8 @@ function readProposal(logProperties: LogProperties, record: StepRecord, slot: Sl
   if (candidate === null || candidate.isProposalJudged) return;
   candidate.isProposalJudged = true;
   // No further check is needed: a value that is already chosen may always be proposed.
-  if (logProperties.slots.findHistory(slot)?.chosen?.digest === digest) return;
+  const history = logProperties.slots.findHistory(slot);
+  if (history !== null && isChosen(history, digest)) return;
   logProperties.phaseOne.judgeProposal(record.node, slot, proposal, record);
 }
 
@@ -192,16 +196,19 @@ function judgePromiseSent(
   if (promised === null || compareBallots(promised.value, message.ballot) !== 0) {
     const held = promised === null ? 'nothing' : violations.ballotText(promised.value);
     const isLower = promised !== null && compareBallots(promised.value, message.ballot) > 0;
-    const stored = promised === null ? '' : `. Its last saved promise is for ballot ${held}`;
     const flaw = isLower
       ? `although it had promised the higher ballot ${held}`
-      : `but has not saved this promise to disk${stored}`;
+      : 'but has not saved this promise to disk';
     const text = `${label} sends a promise for ballot ${ballot}, ${flaw}`;
     const first = evidence(promised?.origin ?? record, `${label} had promised ${held}`);
     const property = 'promise-monotone';
     const second = evidence(record, `${label} sent a promise for ballot ${ballot}`);
     if (isLower) violations.addViolation(property, text, first, second);
-    else violations.addMissingEvent(property, text, first, second);
+    else {
+      violations.addMissingEvent(property, text, first, second);
+      // The proposer relies on the promise all the same.
+      logProperties.acceptors.recordPromise(acceptor, message.ballot, record);
+    }
   }
   judgePromiseReport(logProperties, record, acceptor, message);
 }
@@ -225,8 +232,7 @@ function judgePromiseReport(
     const history = slots.historyOf(slot as Slot);
     if (history === null) continue; // The slot is so old that its history was dropped.
     const digest = digestOfText(proposal.value);
-    const candidate = candidateAt(history, proposal.ballot);
-    if (candidate?.digest === digest && candidate.voters.includes(acceptor)) continue;
+    if (hasVoted(history, acceptor, proposal.ballot, digest)) continue;
     if (isChosenValue(logProperties, history, proposal.value)) continue;
     const what = slotProposalText(
       violations.batchOrDigestText(digest, proposal.value),
@@ -234,15 +240,10 @@ function judgePromiseReport(
       violations.ballotText(proposal.ballot),
     );
     const promisedBallot = violations.ballotText(ballot);
-    const flaw = discountedVoteText(logProperties, history, acceptor, proposal.ballot);
-    const text =
-      flaw === null
-        ? `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`
-        : `${label} promises ballot ${promisedBallot} and reports that it accepted ${what}, but ${flaw}`;
     violations.addMissingEvent(
       'safe-at',
-      text,
-      evidence(record, flaw ?? `the recording does not show that ${label} accepted this proposal`, { slot }),
+      `${label} reports a false vote in its promise for ballot ${promisedBallot}. It never accepted ${what}`,
+      evidence(record, `the recording does not show that ${label} accepted this proposal`, { slot }),
       sent,
     );
   }
@@ -320,22 +321,13 @@ const isOfPromisedBallot = ({ isBroadcast }: LogProperties, candidate: Candidate
  * Whether this is an atomic broadcast and `value` is already chosen in the slot. In an atomic broadcast, acceptors
  * learn chosen values from each other. So a promise may list a chosen value that its sender never voted for.
  */
-const isChosenValue = ({ isBroadcast }: LogProperties, { chosen }: SlotHistory, value: string | null): boolean =>
-  isBroadcast && value !== null && chosen?.digest === digestOfText(value);
+const isChosenValue = ({ isBroadcast }: LogProperties, history: SlotHistory, value: string | null): boolean =>
+  isBroadcast && value !== null && isChosen(history, digestOfText(value));
 
-/** Says why the vote that the acceptor stored in this ballot does not count. Returns null if there is no such vote. */
-function discountedVoteText(
-  { violations }: LogProperties,
-  history: SlotHistory,
-  { node }: Acceptor,
-  ballot: Ballot,
-): string | null {
-  const vote = discountedVoteOf(history, node, ballot);
-  if (vote === undefined) return null;
-  return `this vote does not count, because ${discountReasonText(vote.reason, [violations.label(node)])}`;
-}
-
-/** Checks a sent vote. `digests` contains the digests of the values, if the vote includes them. */
+/**
+ * Checks that the acceptor has stored the votes that it sends. If not, they count all the same, unless they are below
+ * its promise: those are only feigned. `digests` contains the digests of the values, if the vote includes them.
+ */
 function judgeVoteSent(
   logProperties: LogProperties,
   record: StepRecord,
@@ -344,26 +336,39 @@ function judgeVoteSent(
   count: number,
   digests: readonly number[] = [],
 ): void {
-  const { violations } = logProperties;
   const acceptor = logProperties.acceptors.currentAcceptor(record.node);
   if (acceptor === null) return;
+  let isReported = false;
   for (let index = 0; index < count; index++) {
     const slot = slotPlus(first, index);
     const history = logProperties.slots.historyOf(slot);
-    if (history === null) continue;
-    const candidate = candidateAt(history, ballot);
-    const isOfValue = digests[index] === undefined || digests[index] === candidate?.digest;
-    if (candidate?.voters.includes(acceptor) === true && isOfValue) continue;
-    const label = violations.label(record.node);
-    const ballotText = violations.ballotText(ballot);
-    const claim = `${label} announces that it accepted a value for slot ${slot} in ballot ${ballotText}`;
-    const flaw = discountedVoteText(logProperties, history, acceptor, ballot);
-    const text = `${claim}, but ${flaw ?? 'has not stored this vote on its disk'}`;
-    const before = evidence(record, flaw ?? `the recording does not show that ${label} stored this vote`, { slot });
-    const after = evidence(record, `${label} sent a vote for slot ${slot} in ballot ${violations.ballotText(ballot)}`);
-    violations.addMissingEvent('accept-respects-promise', text, before, after);
-    return;
+    if (history === null || hasVoted(history, acceptor, ballot, digests[index])) continue;
+    if (!isReported) reportUnstoredVote(logProperties, record, ballot, slot);
+    isReported = true;
+    if (acceptor.promised !== null && compareBallots(ballot, acceptor.promised.value) < 0) return;
+    const value = askedValue(record, ballot, slot);
+    const digest = digests[index] ?? (value === undefined ? soleDigestAt(history, ballot) : digestOfText(value));
+    if (digest === undefined) logProperties.acceptors.recordPromise(acceptor, ballot, record);
+    else logProperties.recordAccepted(acceptor, ballot, slot, digest, valueTextOf(history, digest), record);
   }
+}
+
+/** The value that the step's input proposes for the slot in this ballot. */
+export function askedValue({ input }: StepRecord, ballot: Ballot, slot: Slot): string | undefined {
+  if (input.type !== 'message' || input.message.type !== 'slot-accept') return undefined;
+  const { message } = input;
+  return compareBallots(message.ballot, ballot) === 0 ? message.values[slot - message.first] : undefined;
+}
+
+function reportUnstoredVote({ violations }: LogProperties, record: StepRecord, ballot: Ballot, slot: Slot): void {
+  const label = violations.label(record.node);
+  const where = `for slot ${slot} in ballot ${violations.ballotText(ballot)}`;
+  violations.addMissingEvent(
+    'accept-respects-promise',
+    `${label} announces that it accepted a value ${where}, but has not stored this vote on its disk`,
+    evidence(record, `the recording does not show that ${label} stored this vote`, { slot }),
+    evidence(record, `${label} sent a vote ${where}`),
+  );
 }
 
 /**
@@ -389,9 +394,8 @@ function inferLostReport(
       logProperties.acceptors.recordUnreportedBallot(sender, message.ballot, incarnation, record);
       for (let slot: number = message.first; slot < message.first + message.count; slot++) {
         const history = logProperties.slots.historyOf(slot as Slot);
-        const candidate = history === null ? null : candidateAt(history, message.ballot);
-        if (history !== null && candidate !== null)
-          logProperties.chosenValues.recordVote(history, candidate, sender, record);
+        const digest = history === null ? undefined : soleDigestAt(history, message.ballot);
+        if (digest !== undefined) logProperties.recordVote(sender, message.ballot, slot as Slot, digest, null, record);
       }
       break;
     case 'broadcast-accepted':

@@ -22,7 +22,7 @@ export function formatVerdict({ violations, unknown }: Verdict, label: NodeLabel
     .toSorted((one, other) => (rank(one) < rank(other) ? -1 : 1))
     .map(({ property, evidence }) => {
       const [slot = null] = evidence.flatMap((each) => each[subject]?.slot ?? []);
-      const listed = evidence.flatMap((each) => each[subject]?.listedNode ?? each.node ?? []);
+      const listed = evidence.flatMap((each) => each.node ?? []);
       const nodes = [...new Set(listed)].sort((a, b) => a - b);
       return [`${property} is violated:`, ...fieldTerms({ slot, nodes: nodes.map(label) })].join(' ');
     });

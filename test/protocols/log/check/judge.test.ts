@@ -332,13 +332,11 @@ const cases: readonly Case[] = [
     },
   },
   {
-    property: 'membership',
+    property: 'learned-means-chosen',
     rule: 'a quorum includes a node that is not a member in that slot',
     levels: both,
     settings: { joiners: [r4] },
-    text:
-      'slot 1 was applied without a quorum. ' +
-      'The vote of r4 does not count, because only members may vote (those of configuration 0)',
+    text: 'r0 and r4 sent votes for it. The vote from r4 does not count, because r4 is not a member for this slot',
     breaks: (script) => {
       const members = [...founded.members, { node: r4, seat: r4, disk: diskOf(r4) }];
       const configuration = { number: 1, from: slot(9), members, quorums: { phase1: 3, phase2: 3 } };

@@ -9,16 +9,18 @@ import { command, diskOf, founded, LogScript, r0, r1, r2, r4, slot } from './log
 
 const x = command(2, 'put a 2');
 
-test('a wiped replica is a new acceptor, so its votes violate membership', () => {
+test('a wiped replica is a new acceptor, so its vote violates membership, and does not count', () => {
   const script = LogScript.served();
-  script.exits(r1);
+  script.exits(r1, { code: 0 });
   script.boots(r1, [], diskOf(r1, 1));
+  script.invokes(2, 'put a 2');
   const proposed = script.proposesLog('1.0', 1, [x]);
   script.acceptsLog(r0, proposed);
   const vote = script.acceptsLog(r1, proposed);
   script.hears(r0, vote, script.applied(1, x));
   const { violations } = verdictOf(script.told());
-  expect(new Set(violations.map(({ property }) => property))).toContain('membership');
+  expect(violations.map(({ property }) => property)).toEqual(['membership', 'learned-means-chosen']);
+  expect(violations[1]?.text).toContain('The vote from r1 does not count, because r1 had lost its disk');
 });
 
 /** r1 is a member in slot 1 with its first disk, and promises with another one. */
