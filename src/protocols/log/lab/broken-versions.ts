@@ -79,7 +79,8 @@ const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'proposes-over-decision': describeBug(
     'agreement',
     'A replica is trying to become leader. It learns that y was chosen for a slot, in a ballot higher than its ' +
-      'own. Bug: the replica becomes leader anyway, and proposes another value for that slot.',
+      'own. Bug: the replica becomes leader anyway, proposes x for that slot, and then tells its followers that the ' +
+      'slot is decided. A follower that has voted for x assumes that x won.',
   ),
   'decides-across-ballots': describeBug(
     'applied-is-prefix',
