@@ -43,6 +43,15 @@ describe('the gallery', () => {
     expect(stdout).toContain('VIOLATED safe-at: p2 proposes x in ballot 1.p2');
   });
 
+  test.each([
+    ['counts-old-members', 'A node treated "put a 1" as decided in slot 2'],
+    ['fills-holes-early', 'Slot 2 is not decided.'],
+  ])('explains the slot in which %s violates a property', async (name, text) => {
+    const { stdout } = await runHere('gallery', name, '--headless');
+    expect(stdout).toContain(text);
+    expect(stdout).not.toContain('was chosen in slot 0');
+  });
+
   test("says once that the transcript is the nodes' own account", async () => {
     const { stdout } = await runHere('gallery', 'small-phase-2-quorum', '--headless');
     expect(stdout.match(/their own account/g)).toHaveLength(1);

@@ -7,6 +7,7 @@ import { firstDecree } from '../../schema/preset.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { brokenVersionOf, allBrokenVersions } from '../../sim/gallery/broken-versions.js';
 import type { BrokenVersion } from '../../sim/gallery/gallery.js';
+import { reportedDecreeOf } from '../../timeline/evidence.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { printable } from '../../views/words/printable.js';
 import { exitCodes } from '../basics/exit-codes.js';
@@ -91,26 +92,28 @@ function evidenceLines(trace: readonly TraceRecord[], answer: DecisionReport): r
   return formatDecisionReport(answer, run.preset.configuration, reportColumns());
 }
 
+/** Explains the first decree or slot that a violation names. */
 function explainDecision(trace: readonly TraceRecord[]): DecisionReport {
-  const certifier = new DecisionCertifier(null);
   const judge = createJudge();
-  const blockedReason = new FinalBlockedReason(firstDecree);
+  for (const record of trace) judge.fold(record);
+  const { violations, unknown } = judge.verdict();
+  const [decree = firstDecree] = violations.flatMap((violation) => reportedDecreeOf(violation) ?? []);
+  const certifier = new DecisionCertifier(decree);
+  const blockedReason = new FinalBlockedReason(decree);
   for (const record of trace) {
     blockedReason.fold(record);
     certifier.fold(record);
-    judge.fold(record);
   }
-  const { violations, unknown } = judge.verdict();
-  const certificates = certifier.certificatesOf(firstDecree);
+  const certificates = certifier.certificatesOf(decree);
   const isDecided = certificates.length > 0;
   return {
-    decree: firstDecree,
+    decree,
     state: isDecided ? 'decided' : 'undecided',
     certificates,
     violations,
     unknown,
     obstacle: isDecided ? null : blockedReason.reasonText(),
-    progress: isDecided ? null : certifier.progressOf(firstDecree),
+    progress: isDecided ? null : certifier.progressOf(decree),
   };
 }
 
