@@ -100,6 +100,10 @@ export class NodeProgress {
         this.offer = { ...event.proposal, decree: event.decree };
         this.#propose(event.decree, null, event.proposal);
         break;
+      case 'send':
+        // A broken proposer may send another value when it resends a proposal.
+        if (event.message.type === 'accept') this.#propose(event.message.decree, null, event.message.proposal);
+        break;
       case 'invoke':
         this.invokedAtMs = atMs;
         break;
