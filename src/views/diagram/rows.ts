@@ -190,6 +190,8 @@ export class DiagramRows {
    * Merging moves `row` up, but an effect must stay below its cause. So a row of node A never moves past:
    * - an earlier step of A
    * - a step that sent a message to A, if the message had arrived by the time of `row`
+   *
+   * Faults keep their order too, since it decides who was up at the same time.
    */
   #findMergeableRow(row: MutableDiagramRow): MutableDiagramRow | null {
     const [node] = row.nodes;
@@ -203,6 +205,7 @@ export class DiagramRows {
         return null;
       }
       if (toldText(earlier) === text && this.#isQuiet(earlier)) return earlier;
+      if (isOfFault(row) && isOfFault(earlier)) return null;
     }
     return null;
   }
@@ -212,6 +215,8 @@ export class DiagramRows {
     return messages.length === 0 || (!this.showsRoutine && messages.every(({ message }) => isRoutineMessage(message)));
   }
 }
+
+const isOfFault = ({ lines }: DiagramRow): boolean => lines.some(({ isFault }) => isFault);
 
 const hasArrivedAt = ({ to, endedAtMs }: MessageView, node: NodeId, atMs: number): boolean =>
   to === node && endedAtMs !== null && endedAtMs <= atMs;
