@@ -55,7 +55,9 @@ export function quorumLossText(obstacle: Obstacle): string | null {
 
 /** Only a proposer needs a quorum, so acceptors that reach each other are no help. In a log, each member may propose. */
 const unreachedText = ({ kind, needed, total }: Extract<Obstacle, { reach: unknown }>): string =>
-  `${kind === 'members-separated' ? 'nobody' : 'no proposer'} reaches ${needed} of ${total}`;
+  kind === 'members-separated'
+    ? `nobody reaches ${needed} of ${total}`
+    : `no proposer reaches ${formatQuantity(needed, 'acceptor')}`;
 
 const allLostText = 'all messages are lost (loss 100 %)';
 

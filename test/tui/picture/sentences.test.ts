@@ -108,7 +108,7 @@ describe('with a partition that leaves two acceptors together, away from the pro
   );
 
   test('it is the proposer that reaches no quorum', () => {
-    expect(headline(factsOf(feed))).toContain('no quorum: because of the partition, no proposer reaches 2 of 3');
+    expect(headline(factsOf(feed))).toContain('no quorum: because of the partition, no proposer reaches 2 acceptors');
   });
 
   test('the count of faults says what it counts', () => {
