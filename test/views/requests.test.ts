@@ -390,8 +390,8 @@ test('the recent figures cover the current second and the four before it', () =>
   ]).flat();
   const recent = new RecentAnswers();
   for (const event of accountOf(layouts.log, records).events) recent.add(event);
-  expect(recent.figuresAt(10_000)).toEqual({ answersPerSecond: 100, medianWaitMs: 4, p99WaitMs: 4 });
-  expect(recent.figuresAt(15_000)).toEqual({ answersPerSecond: 0, medianWaitMs: null, p99WaitMs: null });
+  expect(recent.figuresAt(10_000)).toMatchObject({ answersPerSecond: 100, medianWaitMs: 4, p99WaitMs: 4 });
+  expect(recent.figuresAt(15_000)).toMatchObject({ answersPerSecond: 0, medianWaitMs: null, p99WaitMs: null });
 });
 
 test('a rate in the first second is over the time that has passed', () => {

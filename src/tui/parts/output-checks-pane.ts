@@ -45,9 +45,9 @@ export function courseCheckRows(facts: RunFacts, width: number, rows: number, gl
 
 function courseChecksTitle(facts: RunFacts, width: number, glyphs: Glyphs): string {
   const { cluster } = facts;
-  const { answersPerSecond } = recentFigures(facts);
+  const { answersPerSecond, isOfOneAnswer } = recentFigures(facts);
   const parts = [{ text: "learners' output", paint: dim }];
-  if (answersPerSecond > 0 && facts.endReason === null)
+  if (answersPerSecond > 0 && !isOfOneAnswer && facts.endReason === null)
     parts.push({ text: `${formatRate(answersPerSecond)} values/s`, paint: accent });
   const { submittedCount = 0, unsubmittedCount = 0 } = cluster.learnedValues ?? {};
   const allValues = formatThousands(submittedCount + unsubmittedCount);

@@ -6,13 +6,13 @@ import { recentFigures } from '../../views/requests/shown-figures.js';
 
 /** An idle cluster has no figures. Its row stays, so that nothing jumps. */
 export function loadCaptions(facts: RunFacts): readonly (readonly Span[])[] {
-  const { answersPerSecond, medianWaitMs } = recentFigures(facts);
+  const { answersPerSecond, isOfOneAnswer, medianWaitMs } = recentFigures(facts);
   const level = facts.cluster.preset?.trace ?? 'steps';
   const unknown = level === 'steps' ? [] : [span(`   trace=${level}: values and single messages are unknown`, 'dim')];
   if (answersPerSecond === 0) return [unknown];
   const figures = [
     span('answers/s', 'dim'),
-    span(` ${formatRate(answersPerSecond)}`.padEnd(8)),
+    span(` ${isOfOneAnswer ? '–' : formatRate(answersPerSecond)}`.padEnd(8)),
     span(' latency', 'dim'),
     span(` ${medianWaitMs === null ? '–' : formatDuration(medianWaitMs)}`),
   ];

@@ -28,7 +28,7 @@ const rules: { readonly [Name in PropertyName]?: Rule } = {
   progress: ['without faults, the cluster must get its work done'],
   'total-order': ['slots must be applied in order, without a gap', 'value'],
   'applied-is-prefix': ['all nodes must apply the same log', 'value'],
-  membership: ['only the agreed members may vote'],
+  membership: ['the members must be agreed on first, and only they may vote'],
   'snapshot-keeps-slots': ['a snapshot must equal the slots that it replaces'],
   'executed-once': ['a command must be executed exactly once', 'answer'],
   'acknowledged-not-lost': ['a command that was answered must be in the log', 'answer'],

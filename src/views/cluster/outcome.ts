@@ -162,7 +162,8 @@ export function learnedState({ cluster: { requests, learnedValues } }: ShownRun)
 
 /** The rate of answers; an empty text if there is none. */
 export function rateOutcome(run: DecidingRun): Outcome {
-  const rate = run.cluster.endReason === null ? recentFigures(run).answersPerSecond : 0;
+  const { answersPerSecond, isOfOneAnswer } = recentFigures(run);
+  const rate = run.cluster.endReason !== null || isOfOneAnswer ? 0 : answersPerSecond;
   return { text: rate < 2 ? '' : `${formatRate(rate)} answers a second`, tone: 'dim', isFleeting: true };
 }
 

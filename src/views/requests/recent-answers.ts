@@ -16,6 +16,8 @@ export function recentSpanAt(nowMs: number): { readonly firstSecond: number; rea
 
 export type RecentFigures = {
   readonly answersPerSecond: number;
+  /** The rate of a single answer says only how long the run has lasted. */
+  readonly isOfOneAnswer: boolean;
   /** Null if no wait is known. */
   readonly medianWaitMs: number | null;
   readonly p99WaitMs: number | null;
@@ -53,6 +55,7 @@ export class RecentAnswers {
     }
     return {
       answersPerSecond: (sum.answers * 1_000) / spanMs,
+      isOfOneAnswer: sum.answers === 1,
       medianWaitMs: sum.waits.percentileMs(50),
       p99WaitMs: sum.waits.percentileMs(99),
     };

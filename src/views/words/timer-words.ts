@@ -46,7 +46,7 @@ const firedTimerTexts: { readonly [Type in Timer['type']]?: string } = {
   'lane-due': 'sends its next request',
   'submit-due': 'submits the values that are waiting in its queue',
   'submit-resend': 'got no answer and sends its values again',
-  'acceptor-probe': 'asks which acceptors are running',
+  'acceptor-probe': 'sends its next probe to the acceptors',
   lead: 'sends its next heartbeat, and resends any unanswered messages',
   'acceptor-status': 'reports its status',
   learn: 'asks for the slots that it has missed',
