@@ -45,7 +45,7 @@ function certificatesOf(name: string, decree: number, isBugHidden = false): stri
 
 test.for<readonly [story: string, present: string, absent: string]>([
   ['accept-keeps-promise', '22 a3: a3 accepted y in ballot 1.p1', 'promised'],
-  ['forgets-accepted', 'Votes for x then came from a2 and a3', 'nobody'],
+  ['forgets-accepted', 'a2 and a3 had accepted x in ballot 1.p0', 'treats'],
   ['reports-promised-ballot', 'in decree 0, a3 reported a vote for x in ballot 1.p2', 'proposes'],
   ['counts-votes-of-other-ballots', '55 r4: r0 and r4 had accepted "put a y" in ballot 3.r0', '2.r4'],
   ['omits-slots-from-promise', '21 r1: r1 had accepted "put a 1" for slot 0', '17 r0'],
@@ -66,9 +66,8 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['proposes-over-reports', 0, 'So r2 had to propose "put a 1"', 'only to fill'],
   ['counts-old-members', 1, 'The leader proposed it only to fill this slot', 'gap'],
   ['trusts-its-session-id', 0, 'c3 submitted "put a 1" at 2.00', '4.005'],
-  ['forgets-accepted', 0, 'at 0.012 s. It does not count, because it was not stored on disk', 'without'],
-  ['wiped-disk-votes', 0, 'at 0.030 s. It does not count, because a3 had lost its disk', 'y was chosen'],
-  ['wiped-disk-votes', 0, 'The promise from a3 does not count, because a3 had lost its disk', 'p1 was free'],
+  ['forgets-accepted', 0, 'The value x was chosen', 'not count'],
+  ['wiped-disk-votes', 0, 'The value y was chosen', 'not count'],
   ['votes-while-refusing', 0, 'because a3 had promised a higher ballot, and did not accept the value', 'disk'],
   ['reuses-ballot', 0, 'p0 proposed y at 0.024 s, after receiving promises from a3 and a4', 'a2, a3 and a4'],
   ['reuses-ballot', 0, 'p0 treated the value as chosen without having received a quorum', 'p0 learned'],
@@ -77,7 +76,6 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['reports-promised-ballot', 0, 'c7 submitted x at 0.001 s. This request reached p0', 'does not show when'],
   ['reuses-ballot', 0, 'No promise reported a vote. This ballot had already been used for x', 'any value. This ballot'],
   ['skips-prepare', 0, 'a3 accepted y in ballot 1.p1 at 0.015 s. a3 had promised no higher ballot', 'only ballot'],
-  ['forgets-accepted', 0, 'a2 and a3 sent votes, but the checker counts no vote', 'was chosen'],
   ['decides-across-ballots', 0, 'r2 assumed that its own vote had won', 'took the value'],
   ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
   ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],

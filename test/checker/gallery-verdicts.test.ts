@@ -8,10 +8,8 @@ import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { verdictSentences } from '../../src/sim/scenario/verdict.js';
 
 const rows: readonly (readonly [scenario: string, present: string, absent?: string])[] = [
-  ['recomputes-value', 'this vote does not count, because that ballot already has another value', 'has not stored'],
-  ['recomputes-value', 'a4 sent a vote for it. The vote from a4 does not count'],
-  ['reuses-ballot', 'this vote does not count, because that ballot already has another value', 'has not stored'],
-  ['reuses-ballot', 'a3 and a4 sent votes for it. The votes from a3 and a4 do not count'],
+  ['recomputes-value', 'is used for two values', 'accept-respects-promise'],
+  ['reuses-ballot', 'two different values, y and x, are chosen', 'accept-respects-promise'],
   ['recomputes-batch', 'ballot 1.r0 is used for two values', 'accept-respects-promise'],
   ['founds-twice', 'two member lists both claim to be configuration 0', 'accept-respects-promise'],
   ['counts-twins-promises', 'two different values are chosen in slot 0: "y" and "x"', 'accept-respects-promise'],
@@ -21,10 +19,11 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['joiner-votes', 'r0 and r3 sent votes for it. The vote from r3 does not count, because r3 is not a member', 'disk'],
   ['wiped-member-votes', 'a node that loses its disk is no longer a member', 'accept-respects-promise'],
   ['forgets-accepted', 'has not stored this vote', 'another value'],
-  ['forgets-accepted', 'The votes from a2 and a3 do not count, because they were not stored on disk', '0 acceptors'],
-  ['wiped-disk-votes', 'a3 and a4 sent votes for it. The vote from a3 does not count, because a3 had lost its disk'],
+  ['forgets-accepted', 'two different values, x and y, are chosen', 'treats'],
+  ['wiped-disk-votes', 'two different values, x and y, are chosen', 'treats'],
+  ['forgets-promise', 'a3 accepts x in ballot 1.p0, although it had promised the higher ballot 1.p1'],
   ['votes-while-refusing', 'a3 does not accept x in ballot 1.p0, because it had promised the higher ballot', 'disk'],
-  ['ballots-without-node', 'a3 promises ballot 1.p1, but does not record this promise', 'disk'],
+  ['ballots-without-node', 'a3 promises ballot 1.p1, but does not store this promise', 'disk'],
   ['forgets-promise', 'two different values, x and y, are chosen', 'decided'],
   ['small-phase-2-quorum', 'two different values, x and y, are decided'],
   ['counts-votes-of-other-ballots', 'only 2 members accepted that value in ballot 3.r0'],

@@ -51,7 +51,7 @@ describe('restarts of acceptors', () => {
     script.exits(a2);
     script.restarts(a2, [onDiskPromise('1.0')]);
     expect(verdictOf(script.records).violations).toMatchObject([
-      { property: 'promise-monotone', text: 'a2 restarted and forgot that it accepted x in ballot 1.p0' },
+      { property: 'accept-respects-promise', text: 'a2 restarted and forgot that it accepted x in ballot 1.p0' },
     ]);
   });
 
@@ -73,23 +73,20 @@ describe('restarts of acceptors', () => {
         property: 'promise-monotone',
         evidence: [{ text: 'a2 restarted without its old disk' }, { text: 'a2 sent a promise for ballot 2.p1' }],
       },
+      { property: 'safe-at', text: expect.stringContaining('a2 misreports its highest vote') },
     ]);
   });
 
-  test('the vote of a wiped acceptor does not count towards a quorum', () => {
-    const script = TraceScript.decided();
+  test('the vote of a wiped acceptor counts, and is no violation if it had promised nothing', () => {
+    const script = new TraceScript();
+    script.prepares('1.0', 'x');
     script.exits(a2);
     script.restarts(a2, [], false);
     script.acts(a2, writesAccepted('1.0', 'x'));
+    script.acts(p0, { type: 'chosen', decree, proposal: proposal('1.0', 'x') });
+    expect(broken(script)).toEqual(['chosen-means-quorum']);
+    script.acts(a3, writesAccepted('1.0', 'x'));
     script.acts(p1, { type: 'chosen', decree, proposal: proposal('1.0', 'x') });
-    expect(verdictOf(script.records).state).toBe('holds'); // a2 and a3 voted before.
-    const other = new TraceScript();
-    other.prepares('1.0', 'x');
-    other.exits(a2);
-    other.restarts(a2, [], false);
-    other.acts(a2, writesAccepted('1.0', 'x'));
-    other.acts(a3, writesAccepted('1.0', 'x'));
-    other.acts(p0, { type: 'chosen', decree, proposal: proposal('1.0', 'x') });
-    expect(broken(other)).toEqual(['chosen-means-quorum']);
+    expect(broken(script)).toEqual(['chosen-means-quorum']);
   });
 });

@@ -10,6 +10,7 @@ import type { Certificate, Knower, ProposalOrigin, DecreeProgress } from './cert
 import type { ClientSubmission, ReceivedPromise, Vote } from './decree-events.js';
 import { type Discounted, discountReasonText, discountSentences, isProposalAllowed } from '../verdict/counting.js';
 import { compactValue } from '../verdict/remembered-values.js';
+import { countingVotesText } from '../verdict/violations.js';
 import { protocolChecksOf } from '../../protocols/checkers.js';
 
 type CertificateNames = {
@@ -119,16 +120,15 @@ function chosenSentence(certificate: Certificate, certificateNames: CertificateN
 }
 
 function unchosenSentence(certificate: Certificate, names: CertificateNames): string {
-  const { decree, proposal, quorum, votes, acceptors, discountedVotes, knowers } = certificate;
+  const { decree, proposal, quorum, votes, acceptors, discountedVotes } = certificate;
   const value = names.value(proposal.value);
   const where = `in ${decreeOrSlotWord(certificate)} ${decree}, in ballot ${names.ballotText(proposal.ballot)}`;
-  const claim =
-    knowers.length === 0 ? `Votes were sent for ${value} ${where}` : `A node treated ${value} as decided ${where}`;
+  const claim = `A node treated ${value} as decided ${where}`;
   const needed = `${claim}. A quorum needs ${formatQuantity(quorum.phase2, 'vote')} in that ballot`;
   if (discountedVotes !== undefined) {
     const senders = [...votes, ...discountedVotes].map(({ acceptor }) => acceptor).sort((a, b) => a - b);
     const sent = `${formatList(senders.map(names.nodeLabel))} sent ${senders.length === 1 ? 'one' : 'votes'}`;
-    return `${needed}. ${sent}, but the checker counts ${votes.length === 0 ? 'no vote' : `only ${votes.length}`}.`;
+    return `${needed}. ${sent}, but ${countingVotesText(votes.length)}.`;
   }
   if (votes.length === 0) return `${needed}, but the recording shows no vote for this value.`;
   return `${needed}, but only ${votes.length} of ${formatQuantity(acceptors.length, 'acceptor')} accepted this value.`;

@@ -162,11 +162,15 @@ export class DecisionCertifier {
     return this.#valuesFromVotes(events).flatMap((value) => this.#certificate(events, value) ?? []);
   }
 
-  /** Returns the values for which a quorum has voted, even if some of the votes do not count. */
+  /** Returns the chosen values. */
   #valuesFromVotes(events: DecreeEvents): readonly string[] {
     const { quorum } = this.#votersOf(events.decree);
-    const values = [...new Set([...events.proposals.values()].map(({ proposal }) => proposal.value))];
-    return values.filter((value) => firstWithQuorum(castVotes(events), value, quorum.phase2) !== null);
+    const chosen = this.#talliesOf(events).filter(({ votes }) => votes.length >= quorum.phase2);
+    return [...new Set(chosen.map(({ proposal }) => proposal.value))];
+  }
+
+  #talliesOf(events: DecreeEvents): readonly Tally[] {
+    return [...events.proposals.values()].map((each) => this.#judged(events, each));
   }
 
   progressOf(decree: Decree): DecreeProgress | null {
@@ -198,7 +202,7 @@ export class DecisionCertifier {
   ): Tally & { readonly discounted: readonly Vote[] } {
     // A missing record may be the one in which the acceptor stored its vote.
     const isCertain = ({ acceptor, discountReason }: Vote): boolean =>
-      !this.#nodesWithGap.has(acceptor) || (discountReason !== 'unstored' && discountReason !== 'refused');
+      discountReason !== 'refused' || !this.#nodesWithGap.has(acceptor);
     const judged = votes
       .filter(isCertain)
       .sort(byTime)
@@ -231,12 +235,8 @@ export class DecisionCertifier {
     const { acceptors, quorum } = this.#votersOf(events.decree);
     const knowers = events.learnedDecisions.filter(({ proposal }) => proposal.value === value);
     knowers.sort(byTime);
-    const tallies = [...events.proposals.values()].map((each) => this.#judged(events, each));
-    const chosen =
-      firstWithQuorum(tallies, value, quorum.phase2) ??
-      knowers[0]?.proposal ??
-      firstWithQuorum(castVotes(events), value, quorum.phase2);
-    if (chosen === null) return null;
+    const chosen = firstWithQuorum(this.#talliesOf(events), value, quorum.phase2) ?? knowers[0]?.proposal;
+    if (chosen === undefined) return null;
     const { votes, discounted } = this.#judged(events, events.proposal(chosen));
     const mayLackPromises = ({ ballot, promises }: ProposalOrigin): boolean =>
       promises.filter(({ discountReason }) => discountReason === undefined).length < quorum.phase1 &&
@@ -268,13 +268,6 @@ export class DecisionCertifier {
 }
 
 type Tally = { readonly proposal: Proposal; readonly votes: readonly Vote[] };
-
-/** A reply of an acceptor that refused the value is no vote at all. */
-const castVotes = (events: DecreeEvents): readonly Tally[] =>
-  [...events.proposals.values()].map(({ proposal, votes }) => ({
-    proposal,
-    votes: votes.filter(({ discountReason }) => discountReason !== 'refused'),
-  }));
 
 /** Returns the first proposal of this value that had a quorum of votes, or null. */
 function firstWithQuorum(tallies: readonly Tally[], value: string, quorum: number): Proposal | null {

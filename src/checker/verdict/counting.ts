@@ -1,13 +1,13 @@
 /** Which votes and promises count, and the words for those that do not. Violations and certificates share both. */
 import { type Ballot, compareBallots, type NodeId, type Proposal } from '../../paxos/ballot.js';
+import type { Effect } from '../../paxos/effect.js';
 import { formatList } from '../../views/words/words.js';
 
 /** Why a vote or a promise that was sent does not count toward a quorum. */
 export type DiscountReason =
-  /** The acceptor stored no vote, and had promised a higher ballot. */
+  /** The vote is feigned: see `isFeigned`. */
   | 'refused'
-  /** The acceptor stored no vote, though its promise allowed one. */
-  | 'unstored'
+  /** Only with slots, where a member is a node with one disk. */
   | 'lost-disk'
   | 'not-member'
   | 'second-value'
@@ -16,9 +16,12 @@ export type DiscountReason =
 
 export type Discounted = { readonly acceptor: NodeId; readonly reason: DiscountReason };
 
-/** The reason for a vote in `ballot` that an acceptor sent without storing it. */
-export const unstoredVoteReason = (ballot: Ballot, promised: Ballot | null): DiscountReason =>
-  promised !== null && compareBallots(ballot, promised) < 0 ? 'refused' : 'unstored';
+/**
+ * A vote counts once it is stored or sent. The exception is a new vote that a step sends below the acceptor's promise,
+ * without any write: the acceptor has refused the value, and only says otherwise.
+ */
+export const isFeigned = (ballot: Ballot, promised: Ballot | null, effects: readonly Effect[]): boolean =>
+  promised !== null && compareBallots(ballot, promised) < 0 && effects.every(({ type }) => type !== 'persist');
 
 /** Returns a clause that can follow "because". `who` is a list of labels. */
 export function discountReasonText(reason: DiscountReason, who: readonly string[]): string {
@@ -27,8 +30,6 @@ export function discountReasonText(reason: DiscountReason, who: readonly string[
   switch (reason) {
     case 'refused':
       return `${names} had promised a higher ballot, and did not accept the value`;
-    case 'unstored':
-      return `${isOne ? 'it was' : 'they were'} not stored on disk`;
     case 'lost-disk':
       return `${names} had lost ${isOne ? 'its disk' : 'their disks'}`;
     case 'not-member':

@@ -3,7 +3,8 @@ import { keepNewest } from '../../collections/update.js';
 import { type Decree, isSameProposal, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
-import { castVoteOf, readDisk, readEffect } from './step-events.js';
+import { CastVotes, decreesMax } from './cast-votes.js';
+import { readDisk, readEffect } from './step-events.js';
 
 /** A proposal and the acceptors that voted for it, in the order of their votes. */
 export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
@@ -17,8 +18,6 @@ type DecreeSummary = {
   readonly decidedValues: readonly string[];
 };
 
-/** More than the widest screen shows. */
-export const decreesMax = 32;
 const untouched: DecreeSummary = { votes: [], chosenProposals: [], chosenValues: [], decidedValues: [] };
 /** A duel may go on for ever. A vote for a ballot that is so many ballots behind is not counted. */
 const ballotsMax = 64;
@@ -35,6 +34,7 @@ export function withVote(votes: readonly ProposalVotes[], voter: NodeId, proposa
 }
 
 export class DecreeHistory {
+  readonly castVotes = new CastVotes();
   private readonly decrees = new Map<Decree, DecreeSummary>();
 
   fork(): DecreeHistory {
@@ -43,8 +43,9 @@ export class DecreeHistory {
 
   fold(record: StepRecord, quorum: number): void {
     const { node, input, effects } = record;
-    const vote = castVoteOf(record);
+    const vote = this.castVotes.voteOf(record);
     if (vote !== null) this.#vote(node, vote, quorum);
+    this.castVotes.fold(record);
     // A killed process may have stored a vote without reporting it.
     for (const event of input.type === 'boot' ? readDisk(input.recovered) : [])
       if (event.type === 'accepted' && event.decree !== null && this.decrees.has(event.decree))

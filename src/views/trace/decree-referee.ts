@@ -17,7 +17,8 @@ import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { Preset } from '../../schema/preset.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { lacksRule } from '../cluster/lacks-rule.js';
-import { DecreeHistory, decreesMax, type ProposalVotes, votersAmong, withVote } from './decree-history.js';
+import { decreesMax } from './cast-votes.js';
+import { DecreeHistory, type ProposalVotes, votersAmong, withVote } from './decree-history.js';
 import { forkInto } from './fork.js';
 import {
   type Belief,
@@ -28,7 +29,7 @@ import {
   type Reply,
   withReport,
 } from './judgement.js';
-import { castVoteOf, hasEvent, readDisk, readEffect } from './step-events.js';
+import { hasEvent, readDisk, readEffect } from './step-events.js';
 import { findSentMessage, hasEffect } from './step.js';
 
 /** What a process has received and done in one decree. */
@@ -186,9 +187,10 @@ export class DecreeReferee {
     }
     const announced = findSentMessage(record, 'accepted')?.proposal;
     if (announced === undefined) return null;
-    if (castVoteOf(record) !== null) return { type: 'vote' };
+    if (hasEffect(record, 'persist')) return { type: 'vote' };
     const isAsked = record.input.type === 'message' && record.input.message.type === 'accept';
-    return { type: isAsked && !isCast(announced) && this.#mayBlame(decree) ? 'false-vote' : 'repeat' };
+    if (!isAsked || isCast(announced) || !this.#mayBlame(decree)) return { type: 'repeat' };
+    return { type: this.history.castVotes.voteOf(record) === null ? 'false-vote' : 'vote' };
   }
 
   #judgeBelief(record: StepRecord, decree: Decree, self: Participant): Belief | null {

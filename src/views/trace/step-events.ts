@@ -62,20 +62,6 @@ export function readEffect(effect: Effect): StepEvent {
 export const hasEvent = ({ effects }: Pick<StepRecord, 'effects'>, type: StepEvent['type']): boolean =>
   effects.some((effect) => readEffect(effect).type === type);
 
-/**
- * The vote that an acceptor of single decrees casts in this step. A broken one may store only the ballot, and send the
- * vote. An "accepted" without any write repeats a vote, or feigns one.
- */
-export function castVoteOf({ effects }: Pick<StepRecord, 'effects'>): { decree: Decree; proposal: Proposal } | null {
-  let isBallotStored = false;
-  for (const effect of effects) {
-    if (effect.type === 'persist' && effect.record.type === 'accepted') return effect.record;
-    isBallotStored ||= effect.type === 'persist' && effect.record.type === 'promised';
-    if (isBallotStored && effect.type === 'send' && effect.message.type === 'accepted') return effect.message;
-  }
-  return null;
-}
-
 /** Converts disk records to events, oldest first. A checkpoint is expanded into the records that it contains. */
 export const readDisk = (records: readonly PersistRecord[]): readonly DiskEvent[] =>
   records.flatMap((record) => (record.type === 'checkpoint' ? readDisk(record.records) : readRecord(record)));

@@ -13,7 +13,8 @@ import { keepNewest } from '../../collections/update.js';
 import { lacksRule, namesForeignDisk, withDisk } from '../cluster/lacks-rule.js';
 import { forkInto } from './fork.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
-import { castVoteOf, readEffect, type StepEvent } from './step-events.js';
+import { type CastVote, CastVotes } from './cast-votes.js';
+import { readEffect, type StepEvent } from './step-events.js';
 import { valueCharactersMax } from './slots.js';
 
 /** The state of each node. A node without an entry has not started yet, or does not report. */
@@ -96,6 +97,7 @@ export class TurningPointFold implements TurningPoints {
   private startedDisks: readonly string[] = [];
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
+  private readonly castVotes = new CastVotes();
   /** The `decisionKey` of each value that a node of single decrees has decided without a quorum of votes. */
   private readonly earlyDecisions = new Set<string>();
 
@@ -124,7 +126,8 @@ export class TurningPointFold implements TurningPoints {
       // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
       if (input.type === 'boot' && input.disk !== undefined) this.#boot(node, input.disk);
-      const vote = castVoteOf(record);
+      const vote = this.castVotes.voteOf(record);
+      this.castVotes.fold(record);
       if (vote !== null) this.#foldDecreeVote(node, vote, atMs);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
@@ -163,7 +166,7 @@ export class TurningPointFold implements TurningPoints {
     }
   }
 
-  #foldDecreeVote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, atMs: number): void {
+  #foldDecreeVote(node: NodeId, { decree, proposal }: CastVote, atMs: number): void {
     const voters = this.#vote(node, decree, proposal, this.quorum);
     if (voters === null) return;
     let chosen: ChosenValue = { type: 'chosen', decree, count: 1, proposal, voters };

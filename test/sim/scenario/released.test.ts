@@ -22,8 +22,8 @@ const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const holds = 'all properties hold so far';
-/** What `--write` of release 1.2.0 leaves. `skipped` has the numbers of the commands that become comments, from 1. */
-const leftByRelease: { readonly [name: string]: { skipped: number[]; verdicts: string[] } } = {
+/** What `--write` leaves. `skipped` has the numbers of the commands that become comments, from 1. */
+const leftByWrite: { readonly [name: string]: { skipped: number[]; verdicts: string[] } } = {
   '1820012-a-wiped-replica-comes-back-as-a-new-member.txt': { skipped: [], verdicts: [holds] },
   '1820012-fills-holes-early.txt': { skipped: [6, 7, 8, 9, 12, 13, 16], verdicts: [holds] },
   '1820012-played-by-hand.txt': { skipped: [], verdicts: [] },
@@ -34,14 +34,18 @@ const leftByRelease: { readonly [name: string]: { skipped: number[]; verdicts: s
   'b3d8d7b-reuses-round-of-unseated.txt': { skipped: [26, 34], verdicts: [holds] },
   'c0f12b2b-forgets-promise.txt': {
     skipped: [],
-    verdicts: ['agreement is violated: slot=0 nodes=a3,a4', 'promise-monotone is violated: nodes=a2'],
+    verdicts: [
+      'agreement is violated: slot=0 nodes=a3,a4',
+      'accept-respects-promise is violated: nodes=a3',
+      'promise-monotone is violated: nodes=a2',
+    ],
   },
 };
 
 const commandsIn = (text: string): string[] => text.match(/^(?:# Skipped: .+|.+(?=\n----$))/gm) ?? [];
 
 test.each(readdirSync(fixtures))('--write keeps the commands and verdicts of %s', { tags: 'slow' }, async (name) => {
-  const { skipped, verdicts } = leftByRelease[name] ?? expect.fail('the table lacks this file');
+  const { skipped, verdicts } = leftByWrite[name] ?? expect.fail('the table lacks this file');
   const file = join(folder, name);
   copyFileSync(join(fixtures, name), file);
   const commands = commandsIn(readFileSync(file, 'utf8'));

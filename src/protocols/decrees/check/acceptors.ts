@@ -8,21 +8,15 @@
  */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import { evidence, type EvidenceRecord, type Violations } from '../../../checker/verdict/violations.js';
-import { type Discounted, discountReasonText, unstoredVoteReason } from '../../../checker/verdict/counting.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
-import {
-  type ValueWithEvidence,
-  higherPromise,
-  compactValue,
-  ballotKey,
-} from '../../../checker/verdict/remembered-values.js';
+import { type ValueWithEvidence, higherPromise, compactValue } from '../../../checker/verdict/remembered-values.js';
 
 /** What the records show about an acceptor in one decree. */
 export type AcceptorHistory = {
-  /** The highest ballot that the acceptor promised or accepted, according to its own trace records. */
+  /** The highest ballot that the acceptor promised or voted in, on disk or in a message, by its own trace records. */
   promised: ValueWithEvidence<Ballot> | null;
-  /** The accepted proposal with the highest ballot. */
+  /** Its vote with the highest ballot, stored or sent. */
   accepted: ValueWithEvidence<Proposal> | null;
   /**
    * The highest ballot that this acceptor promised or voted for in a step whose trace record is lost. The checker
@@ -35,6 +29,8 @@ export type AcceptorHistory = {
     readonly promised: Ballot | null;
     readonly origin: EvidenceRecord;
   } | null;
+  /** Set if the acceptor has lost this promise with its disk. That is no violation until it answers again. */
+  lostWithDisk: { readonly promised: ValueWithEvidence<Ballot>; readonly boot: EvidenceRecord } | null;
   /**
    * The latest step that violated promise-monotone by writing a lower promise to disk. The step may also send the lower
    * promise. We do not report the sending as a second violation.
@@ -46,8 +42,8 @@ export type AcceptorHistory = {
 type ProposerHistory = {
   readonly ballot: Ballot;
   readonly promises: Map<NodeId, Proposal | null>;
-  /** Whether the first accept of this ballot was already checked. */
-  hasSentAccept: boolean;
+  /** The value of the latest accept in this ballot. It was already checked. */
+  proposed: string | null;
 };
 
 /** A value that was proposed in one ballot, and the acceptors that accepted it. */
@@ -55,6 +51,8 @@ export type BallotHistory = {
   readonly proposal: Proposal;
   readonly origin: EvidenceRecord;
   readonly voters: Set<NodeId>;
+  /** The acceptors that feigned a vote for it. */
+  pretenders: readonly NodeId[];
   /** The vote that completed the quorum; null before that. */
   quorumCompletedBy: EvidenceRecord | null;
   /**
@@ -71,9 +69,8 @@ export type DecreeHistory = {
   readonly submittedValues: Set<string>;
   /** Values whose submission may be in a lost part of the trace. They do not count as violations of validity. */
   readonly untraceableValues: Set<string>;
-  readonly ballots: Map<number, BallotHistory>;
-  /** The votes that were sent, but are in no ballot's `voters`. Each is part of a violation. */
-  readonly discountedVotes: (Discounted & { readonly proposal: Proposal })[];
+  /** A ballot has several entries only if it was used for several values. */
+  readonly ballots: Map<number, BallotHistory[]>;
   /** The first proposal that a quorum accepted. */
   chosen: BallotHistory | null;
   readonly acceptors: Map<NodeId, AcceptorHistory>;
@@ -104,7 +101,6 @@ export class DecreeHistories {
       submittedValues: new Set(),
       untraceableValues: new Set(),
       ballots: new Map(),
-      discountedVotes: [],
       chosen: null,
       acceptors: new Map(),
       proposers: new Map(),
@@ -150,7 +146,7 @@ export class DecreeHistories {
 // - Promise-monotone: the acceptor never lowers its promise, even across a restart. If it loses its disk, and with it
 //   the promise, it must never vote again.
 // - Accept-respects-promise: the acceptor never accepts a ballot below its promise. It sends a vote only after writing
-//   the vote to disk.
+//   the vote to disk, where a restart finds it.
 
 export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): AcceptorHistory {
   return getOrAdd(history.acceptors, node, () => ({
@@ -158,20 +154,9 @@ export function acceptorHistoryOf(history: DecreeHistory, node: NodeId): Accepto
     accepted: null,
     highestUnreportedBallot: null,
     recoveredState: null,
+    lostWithDisk: null,
     lastViolatingStep: null,
   }));
-}
-
-export const discountedVotesFor = (history: DecreeHistory, { ballot, value }: Proposal): readonly Discounted[] =>
-  history.discountedVotes.filter(
-    ({ proposal }) => proposal.value === value && compareBallots(proposal.ballot, ballot) === 0,
-  );
-
-/** Notes a vote that does not count. A repeated vote keeps its first reason, which is returned. */
-export function discountVote(history: DecreeHistory, proposal: Proposal, vote: Discounted): Discounted {
-  const known = discountedVotesFor(history, proposal).find(({ acceptor }) => acceptor === vote.acceptor);
-  if (known === undefined) history.discountedVotes.push({ ...vote, proposal });
-  return known ?? vote;
 }
 
 /** Checks a promise that an acceptor wrote to disk. */
@@ -192,7 +177,7 @@ export function judgePromiseWritten(
   violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), second);
 }
 
-/** Checks that the promise which an acceptor sent is the one on its disk. */
+/** Checks that an acceptor has stored the promise that it sent. The promise binds it either way. */
 export function judgePromiseSent(
   violations: Violations,
   acceptor: AcceptorHistory,
@@ -203,20 +188,15 @@ export function judgePromiseSent(
   const order = promised === null ? 1 : compareBallots(ballot, promised.value);
   if (order === 0 || acceptor.lastViolatingStep === origin) return;
   const sent = newPromiseEvidence(violations, ballot, origin);
-  const before = promised === null ? noPromiseEvidence(violations, origin) : promisedEvidence(violations, promised);
   if (order < 0 && promised !== null) {
     const text = loweredPromiseText(violations, origin, ballot, promised.value);
-    violations.addViolation('promise-monotone', text, before, sent);
-  } else {
-    // An acceptor that has stored another promise may take the two ballots for equal, so its disk is not blamed.
-    const flaw =
-      promised === null
-        ? 'has not stored this promise on its disk'
-        : 'does not record this promise. ' +
-          `Its last recorded promise is for ballot ${violations.ballotText(promised.value)}`;
-    const text = `${labelOfOrigin(violations, origin)} promises ballot ${violations.ballotText(ballot)}, but ${flaw}`;
-    violations.addMissingEvent('promise-monotone', text, before, sent);
+    violations.addViolation('promise-monotone', text, promisedEvidence(violations, promised), sent);
+    return;
   }
+  const who = labelOfOrigin(violations, origin);
+  const text = `${who} promises ballot ${violations.ballotText(ballot)}, but does not store this promise`;
+  violations.addMissingEvent('promise-monotone', text, sent, evidence(origin, `no record of ${who} storing it`));
+  acceptor.promised = { value: ballot, origin };
 }
 
 /** Checks that an accepted proposal's ballot is at least as high as the acceptor's promise. */
@@ -244,60 +224,49 @@ export function judgeAcceptance(
   raiseAcceptedProposal(acceptor, proposal, origin);
 }
 
-/** Checks that an acceptor has stored the vote that it sent. */
-export function judgeVote(
+/** Reports a vote that an acceptor sent without storing it. The vote counts all the same. */
+export function reportUnstoredVote(violations: Violations, vote: Proposal, origin: EvidenceRecord): void {
+  const who = labelOfOrigin(violations, origin);
+  const what = violations.proposalText(vote);
+  const text = `${who} announces that it accepted ${what}, but has not stored this vote on its disk`;
+  const sent = evidence(origin, `${who} sent a vote for ${what}`);
+  violations.addMissingEvent('accept-respects-promise', text, sent, evidence(origin, `no record of ${who} storing it`));
+}
+
+export function reportFeignedVote(
   violations: Violations,
-  history: DecreeHistory,
-  node: NodeId,
+  promised: ValueWithEvidence<Ballot>,
   vote: Proposal,
   origin: EvidenceRecord,
 ): void {
-  const ballot = history.ballots.get(ballotKey(vote.ballot));
-  if (ballot?.proposal.value === vote.value && ballot.voters.has(node)) return;
+  const who = labelOfOrigin(violations, origin);
   const what = violations.proposalText(vote);
-  const who = violations.label(node);
-  const { accepted, promised } = acceptorHistoryOf(history, node);
-  const { reason } = discountVote(history, vote, {
-    acceptor: node,
-    reason: unstoredVoteReason(vote.ballot, promised?.value ?? null),
-  });
+  const higher = `it had promised the higher ballot ${violations.ballotText(promised.value)}`;
+  const text = `${who} does not accept ${what}, because ${higher}. Yet it replies "accepted"`;
   const sent = evidence(origin, `${who} sent a vote for ${what}`);
-  if (reason === 'refused' && promised !== null) {
-    const higher = `it had promised the higher ballot ${violations.ballotText(promised.value)}`;
-    const text = `${who} does not accept ${what}, because ${higher}. Yet it replies "accepted"`;
-    violations.addMissingEvent('accept-respects-promise', text, promisedEvidence(violations, promised), sent);
-    return;
-  }
-  const first =
-    accepted === null
-      ? evidence(origin, `no record of ${who} storing a vote`)
-      : evidence(accepted.origin, `${who} stored a vote for ${violations.proposalText(accepted.value)}`);
-  const flaw =
-    reason === 'unstored'
-      ? 'has not stored this vote on its disk'
-      : `this vote does not count, because ${discountReasonText(reason, [who])}`;
-  violations.addMissingEvent(
-    'accept-respects-promise',
-    `${who} announces that it accepted ${what}, but ${flaw}`,
-    first,
-    sent,
-  );
+  violations.addMissingEvent('accept-respects-promise', text, promisedEvidence(violations, promised), sent);
 }
 
-/**
- * Reports a promise or vote that a node sent after it had lost its disk. Such a node has forgotten its promises, so it
- * must not vote.
- */
-export function judgeVoteFromOtherDisk(
+/** Notes that an acceptor has started without its original disk, and so without the promise that it had made. */
+export function recordLostDisk(acceptor: AcceptorHistory, boot: EvidenceRecord): void {
+  const promised = higherPromise(acceptor.promised, acceptor.highestUnreportedBallot);
+  if (promised !== null) acceptor.lostWithDisk ??= { promised, boot };
+}
+
+/** Checks that an acceptor which sends `what`, a promise or a vote, has not lost a promise with its disk. */
+export function judgeLostDisk(
   violations: Violations,
+  { lostWithDisk }: AcceptorHistory,
   node: NodeId,
   what: string,
   origin: EvidenceRecord,
-  boot: EvidenceRecord,
 ): void {
-  const text = `${violations.label(node)} sends ${what}, although it has lost its disk with its promises and votes`;
-  const first = evidence(boot, `${violations.label(node)} restarted without its old disk`);
-  violations.addViolation('promise-monotone', text, first, evidence(origin, `${violations.label(node)} sent ${what}`));
+  if (lostWithDisk === null) return;
+  const who = violations.label(node);
+  const promise = `its promise for ballot ${violations.ballotText(lostWithDisk.promised.value)}`;
+  const text = `${who} sends ${what}, although it has lost its disk with ${promise}`;
+  const first = evidence(lostWithDisk.boot, `${who} restarted without its old disk`);
+  violations.addViolation('promise-monotone', text, first, evidence(origin, `${who} sent ${what}`));
 }
 
 /** Checks that the disk of a restarted acceptor still contains the promises and votes on which other nodes may rely. */
@@ -319,7 +288,7 @@ export function judgeRecovery(
     const what = violations.proposalText(accepted.value);
     const text = violations.forgottenText(node, `accepted ${what}`);
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
-    violations.addViolation('promise-monotone', text, first, diskEvidence());
+    violations.addViolation('accept-respects-promise', text, first, diskEvidence());
   }
   const onDisk = disk.promised === null ? null : { value: disk.promised, origin: boot };
   acceptor.promised = higherPromise(promised, onDisk);
@@ -388,9 +357,6 @@ function promisedEvidence(
 
 const newPromiseEvidence = (violations: Violations, ballot: Ballot, origin: EvidenceRecord): Evidence =>
   evidence(origin, `${labelOfOrigin(violations, origin)} promised ballot ${violations.ballotText(ballot)}`);
-
-const noPromiseEvidence = (violations: Violations, origin: EvidenceRecord): Evidence =>
-  evidence(origin, `no record of ${labelOfOrigin(violations, origin)} storing a promise`);
 
 const labelOfOrigin = (violations: Violations, { node }: EvidenceRecord): string =>
   node === null ? 'it' : violations.label(node);

@@ -1,5 +1,5 @@
 /** Collects the promises, proposals and votes of each decree, so that a certificate can explain its decision. */
-import { unstoredVoteReason } from '../../../checker/verdict/counting.js';
+import { isFeigned } from '../../../checker/verdict/counting.js';
 import type { Ballot, NodeId, Proposal } from '../../../paxos/ballot.js';
 import type { Input } from '../../../paxos/effect.js';
 import type { Message } from '../../../paxos/message.js';
@@ -17,8 +17,6 @@ import type {
 
 export class DecreeEventsFold {
   private readonly acceptors: ReadonlySet<NodeId>;
-  /** For each node that has lost its disk, its first incarnation without it. */
-  readonly #disklessSince = new Map<NodeId, number>();
 
   constructor(
     private readonly latest: LatestDecrees,
@@ -42,9 +40,8 @@ export class DecreeEventsFold {
     for (const effect of record.effects) this.#event(record, readEffect(effect));
   }
 
-  #boot(record: StepRecord, { recovered, canVote }: Extract<Input, { type: 'boot' }>): void {
+  #boot(record: StepRecord, { recovered }: Extract<Input, { type: 'boot' }>): void {
     const { node, atMs } = record;
-    if (!canVote && !this.#disklessSince.has(node)) this.#disklessSince.set(node, record.incarnation);
     for (const { promises, ballots } of this.latest.allEvents()) {
       promises.restart(node);
       // A restarted proposer knows nothing of the promises that it had received.
@@ -53,22 +50,18 @@ export class DecreeEventsFold {
     for (const event of readDisk(recovered)) {
       if (!('decree' in event) || event.decree === null) continue;
       const events = this.latest.getOrAdd(event.decree);
-      if (events !== null && canVote) this.#promiseOrVote(events, record, event, true);
+      if (events !== null) this.#promiseOrVote(events, record, event, true);
       if (event.type === 'saved-decisions')
         events?.recordLearnedDecision({ node, proposal: event.proposal, how: 'recovered', atMs });
     }
   }
 
-  #lostDisk(node: NodeId, incarnation: number): { readonly discountReason?: 'lost-disk' } {
-    return incarnation >= (this.#disklessSince.get(node) ?? Infinity) ? { discountReason: 'lost-disk' } : {};
-  }
-
   #promiseOrVote(events: DecreeEvents, record: StepRecord, event: StepEvent, isRecovered: boolean): void {
-    const { node, incarnation, atMs } = record;
+    const { node, atMs } = record;
     if (!this.acceptors.has(node)) return;
     if (event.type === 'accepted' && event.decree !== null) {
       const before = events.promises.beforeVoteOf(node);
-      const vote = { acceptor: node, atMs, ...before, heardBy: null, ...this.#lostDisk(node, incarnation) };
+      const vote = { acceptor: node, atMs, ...before, heardBy: null };
       events.recordVote(event.proposal, isRecovered ? { ...vote, isRecovered } : vote);
     }
     if (event.type === 'promised' || event.type === 'accepted') events.promises.record(node, event.ballot);
@@ -82,8 +75,7 @@ export class DecreeEventsFold {
     if (message.type === 'promise' && message.ballot.node === record.node) {
       const ballot = events.ballot(message.ballot);
       const index = ballot.promises.findIndex(({ acceptor }) => acceptor === from);
-      const lostDisk = this.#lostDisk(from, record.cause?.incarnation ?? 0);
-      const promise = { acceptor: from, report: message.accepted, ...lostDisk };
+      const promise = { acceptor: from, report: message.accepted };
       if (index < 0) ballot.promises.push(promise);
       else if (isHigherReport(message.accepted, ballot.promises[index]?.report)) ballot.promises[index] = promise;
     }
@@ -121,7 +113,7 @@ export class DecreeEventsFold {
   }
 
   /** A broken node may send a promise or vote that it never stored, or another value when it resends a proposal. */
-  #sent({ node, atMs }: StepRecord, message: Message): void {
+  #sent({ node, atMs, effects }: StepRecord, message: Message): void {
     const events = 'decree' in message ? this.latest.getOrAdd(message.decree) : null;
     if (events === null) return;
     if (message.type === 'accept' && events.earlierValueOf(message.proposal) !== null)
@@ -129,11 +121,12 @@ export class DecreeEventsFold {
     if (!this.acceptors.has(node)) return;
     if (message.type === 'promise') events.promises.record(node, message.ballot);
     // A step stores its vote before it sends it, so a stored vote is already recorded.
-    if (message.type === 'accepted') {
-      const before = events.promises.beforeVoteOf(node);
-      const discountReason = unstoredVoteReason(message.proposal.ballot, before.promised);
-      events.recordVote(message.proposal, { acceptor: node, atMs, ...before, heardBy: null, discountReason });
-    }
+    if (message.type !== 'accepted') return;
+    const { proposal } = message;
+    const vote = { acceptor: node, atMs, ...events.promises.beforeVoteOf(node), heardBy: null };
+    const isRefused = isFeigned(proposal.ballot, vote.promised, effects);
+    events.recordVote(proposal, isRefused ? { ...vote, discountReason: 'refused' } : vote);
+    events.promises.record(node, proposal.ballot);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { PropertySentences } from '../../../checker/verdict/verdict.js';
 
 export const decreePropertySentences = {
-  agreement: 'no two nodes decided different values in the same decree',
+  agreement: 'no two different values were chosen or decided in the same decree',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
   'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',

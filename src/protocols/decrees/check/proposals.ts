@@ -1,6 +1,6 @@
 /**
  * Checks the proposals and decisions of single-decree Paxos. The properties include:
- * - Agreement: all decisions in one decree have the same value.
+ * - Agreement: at most one value is chosen or decided in a decree.
  * - Integrity: the decision of a node never changes, not even after a restart.
  */
 import { compareBallots, type NodeId, type Proposal } from '../../../paxos/ballot.js';
@@ -14,13 +14,8 @@ import {
 } from '../../../checker/verdict/violations.js';
 import type { Evidence } from '../../../checker/verdict/verdict.js';
 import { isProposalAllowed } from '../../../checker/verdict/counting.js';
-import {
-  acceptorHistoryOf,
-  type BallotHistory,
-  type DecreeHistory,
-  discountedVotesFor,
-  type RetiredDecision,
-} from './acceptors.js';
+import { getOrAdd } from '../../../collections/update.js';
+import { acceptorHistoryOf, type BallotHistory, type DecreeHistory, type RetiredDecision } from './acceptors.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import type { Message } from '../../../paxos/message.js';
 import { formatList, formatQuantity } from '../../../views/words/words.js';
@@ -120,36 +115,25 @@ const labelOrSupervisor = (violations: Violations, node: NodeId | null): string 
 //
 // Votes also show a ballot's value, so the checks work even if the proposer was killed before reporting its proposal.
 
-/**
- * Checks that a ballot has only one value, and returns the ballot's history. For a second value, reports a violation
- * and returns null, so that its votes are not counted.
- */
+/** Checks that a ballot has only one value, and returns the proposal's history. Each value has its own voters. */
 export function judgeBallot(
   violations: Violations,
   history: DecreeHistory,
   proposal: Proposal,
   origin: EvidenceRecord,
   source: BallotHistory['source'] = 'other',
-): BallotHistory | null {
-  const key = ballotKey(proposal.ballot);
-  const known = history.ballots.get(key);
-  if (known === undefined) {
-    const ballot: BallotHistory = {
-      proposal,
-      origin,
-      voters: new Set(),
-      quorumCompletedBy: null,
-      source,
-    };
-    history.ballots.set(key, ballot);
-    if (history.chosen !== null) judgeHigherBallot(violations, history, history.chosen, ballot);
-    return ballot;
-  }
-  if (known.proposal.value === proposal.value) return known;
+): BallotHistory {
+  const uses = getOrAdd(history.ballots, ballotKey(proposal.ballot), () => []);
+  for (const use of uses) if (use.proposal.value === proposal.value) return use;
+  const added: BallotHistory = { proposal, origin, voters: new Set(), pretenders: [], quorumCompletedBy: null, source };
+  const [known] = uses;
+  uses.push(added);
+  if (history.chosen !== null) judgeHigherBallot(violations, history, history.chosen, added);
+  if (known === undefined) return added;
   const ballot = violations.ballotText(proposal.ballot);
   const values = `${known.proposal.value} and ${proposal.value}`;
   const first = ballotUseText(violations, known);
-  const second = ballotUseText(violations, { proposal, origin, source });
+  const second = ballotUseText(violations, added);
   const text =
     known.source === 'report' || source === 'report'
       ? `ballot ${ballot} has two values in ${decreeText(history.decree)}: ${first}, and ${second}`
@@ -160,20 +144,17 @@ export function judgeBallot(
     evidence(known.origin, first, { slot: history.decree }),
     evidence(origin, second),
   );
-  return null;
+  return added;
 }
 
 /** Says what the record that showed the proposal first tells about it. */
-function ballotUseText(
-  violations: Violations,
-  { proposal, origin, source }: Pick<BallotHistory, 'proposal' | 'origin' | 'source'>,
-): string {
+function ballotUseText(violations: Violations, { proposal, origin, source }: BallotHistory): string {
   return source === 'report'
     ? `${labelOrSupervisor(violations, origin.node)} reported a vote for ${violations.proposalText(proposal)}`
     : `ballot ${violations.ballotText(proposal.ballot)} was used for the value ${proposal.value}`;
 }
 
-/** Counts a vote. The caller has checked that the acceptor is allowed to vote. */
+/** Counts a vote that was stored or sent. A stranger's does not count. */
 export function countVote(
   violations: Violations,
   history: DecreeHistory,
@@ -182,14 +163,15 @@ export function countVote(
   origin: EvidenceRecord,
 ): void {
   const { voters, proposal } = ballot;
-  if (voters.has(voter)) return;
+  if (voters.has(voter) || !violations.acceptors.has(voter)) return;
   voters.add(voter);
   if (voters.size !== violations.quorum.phase2) return;
   ballot.quorumCompletedBy = compactEvidence(origin);
   const { chosen } = history;
   if (chosen === null) {
     history.chosen = ballot;
-    for (const other of history.ballots.values()) judgeHigherBallot(violations, history, ballot, other);
+    for (const uses of history.ballots.values())
+      for (const other of uses) judgeHigherBallot(violations, history, ballot, other);
   } else if (chosen.proposal.value !== proposal.value) {
     const values = `${chosen.proposal.value} and ${proposal.value}`;
     const text = `two different values, ${values}, are chosen in ${decreeText(history.decree)}`;
@@ -206,7 +188,7 @@ function judgeHigherBallot(
 ): void {
   if (other.source === 'proposer') return;
   const { ballot, value } = other.proposal;
-  if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) < 0) return;
+  if (value === chosen.proposal.value || compareBallots(ballot, chosen.proposal.ballot) <= 0) return;
   const use = ballotUseText(violations, other);
   const lowerBallot = violations.ballotText(chosen.proposal.ballot);
   const lower = `${chosen.proposal.value} was chosen in the lower ballot ${lowerBallot}`;
@@ -231,7 +213,7 @@ function quorumEvidence(
 //
 // - Chosen-means-quorum: a proposer may treat a proposal as chosen only if a phase-2 quorum accepted it.
 // - Learned-means-chosen: a learner that counts votes needs a phase-2 quorum, too. A decision received in a message is
-//   valid only if some node had already learned it.
+//   valid if the value is chosen. If another node had already decided it, that node answers for it.
 
 export function judgeQuorum(
   violations: Violations,
@@ -241,25 +223,27 @@ export function judgeQuorum(
   proposal: Proposal,
   origin: EvidenceRecord,
 ): void {
-  const ballot = history.ballots.get(ballotKey(proposal.ballot));
-  const isSame = ballot?.proposal.value === proposal.value;
-  const votes = isSame ? ballot.voters.size : 0;
+  const uses = history.ballots.get(ballotKey(proposal.ballot));
+  const same = uses?.find((use) => use.proposal.value === proposal.value);
+  const votes = same?.voters.size ?? 0;
   if (votes >= violations.quorum.phase2) return;
   const claim =
     `${violations.label(node)} treats ${proposal.value} as chosen in ballot ` +
     `${violations.ballotText(proposal.ballot)}`;
-  const nodes = isSame ? [...ballot.voters] : [];
-  const uncounted = discountedVotesFor(history, proposal);
-  const discounted = violations.discountedVotesText(nodes, uncounted);
+  const nodes = [...(same?.voters ?? [])];
+  const pretenders = same?.pretenders.filter((each) => !nodes.includes(each)) ?? [];
+  const discounted = violations.discountedVotesText(
+    nodes,
+    pretenders.map((acceptor) => ({ acceptor, reason: 'refused' })),
+  );
   const needed = `A quorum needs ${violations.quorum.phase2}`;
   const few = votes === 0 ? 'no acceptor' : `only ${formatQuantity(votes, 'acceptor')}`;
   const count =
     discounted === null
       ? `${few} accepted it in that ballot. ${needed}`
       : `${countingVotesText(votes)} for it. ${needed}. ${discounted}`;
-  const voters = formatList(
-    [...nodes, ...uncounted.map(({ acceptor }) => acceptor)].map((voter) => violations.label(voter)),
-  );
+  const voters = formatList([...nodes, ...pretenders].map((voter) => violations.label(voter)));
+  const ballot = same ?? uses?.[0];
   const use = ballot === undefined ? 'no record shows this ballot' : ballotUseText(violations, ballot);
   const sent =
     voters === '' ? `Nobody voted for ${proposal.value} in it` : `Votes for ${proposal.value} then came from ${voters}`;
@@ -267,7 +251,7 @@ export function judgeQuorum(
   violations.addMissingEvent(property, `${claim}, but ${count}`, first, evidence(origin, claim));
 }
 
-/** Checks a decision that a node received in a message: another node must have known this decision before. */
+/** Checks a decision that a node received in a message. */
 export function judgeReceivedDecision(
   violations: Violations,
   history: DecreeHistory,
@@ -278,8 +262,10 @@ export function judgeReceivedDecision(
   const { firstDecision } = history;
   if (firstDecision?.value === value) return;
   for (const decision of history.decisions.values()) if (decision.value === value) return;
+  for (const uses of history.ballots.values())
+    if (uses.some(({ proposal, quorumCompletedBy }) => proposal.value === value && quorumCompletedBy !== null)) return;
   const what = `${value} was decided in ${decreeText(history.decree)}`;
-  const text = `${violations.label(node)} is told that ${what}, but no node had decided this value`;
+  const text = `${violations.label(node)} is told that ${what}, but no quorum had accepted this value`;
   const known = firstDecision === null ? 'no node had decided anything' : `${firstDecision.value} was decided`;
   const second = evidence(origin, `${violations.label(node)} learned ${value}`, { slot: history.decree });
   violations.addMissingEvent('learned-means-chosen', text, evidence(firstDecision?.origin ?? origin, known), second);
@@ -307,10 +293,10 @@ export function recordReceivedPromise(
   if (known !== undefined && order === 0) known.promises.set(from, message.accepted);
   if (order <= 0) return; // Promises for older ballots do not matter any more.
   const promises = new Map([[from, message.accepted]]);
-  history.proposers.set(node, { ballot: message.ballot, promises, hasSentAccept: false });
+  history.proposers.set(node, { ballot: message.ballot, promises, proposed: null });
 }
 
-/** Checks a proposal when the proposer sends its first accept. */
+/** Checks a proposal when the proposer first sends it. */
 export function judgeProposal(
   violations: Violations,
   history: DecreeHistory,
@@ -320,10 +306,10 @@ export function judgeProposal(
 ): void {
   const proposer = history.proposers.get(node);
   const isSame = proposer !== undefined && compareBallots(proposer.ballot, proposal.ballot) === 0;
-  if (isSame && proposer.hasSentAccept) return; // Already checked: this `accept` message is a resend.
+  if (isSame && proposer.proposed === proposal.value) return; // Already checked: this `accept` message is a resend.
   const promises = isSame ? proposer.promises : new Map<NodeId, Proposal | null>();
-  if (isSame) proposer.hasSentAccept = true;
-  else history.proposers.set(node, { ballot: proposal.ballot, promises, hasSentAccept: true });
+  if (isSame) proposer.proposed = proposal.value;
+  else history.proposers.set(node, { ballot: proposal.ballot, promises, proposed: proposal.value });
   if (isProposalAllowed([...promises.values()], proposal.value, violations.quorum.phase1)) return;
   const what = violations.proposalText(proposal);
   const who = violations.label(node);
@@ -359,13 +345,9 @@ export function judgePromiseReport(
   const promise = `promise for ballot ${violations.ballotText(message.ballot)}`;
   const who = violations.label(origin.node);
   const told = `reports ${reportText(violations, report)}`;
-  const stored = accepted === null ? 'had stored no vote' : `had accepted ${violations.proposalText(accepted.value)}`;
-  const wasSent =
-    report !== null && discountedVotesFor(history, report).some(({ acceptor }) => acceptor === origin.node);
-  const text = wasSent
-    ? `in its ${promise}, ${who} ${told}. ${who} had sent that vote, but has not stored it on its disk`
-    : `${who} misreports its highest vote. It ${stored}, but its ${promise} ${told}`;
-  const first = evidence(accepted?.origin ?? origin, `${who} ${stored}`);
+  const cast = accepted === null ? 'had cast no vote' : `had accepted ${violations.proposalText(accepted.value)}`;
+  const text = `${who} misreports its highest vote. It ${cast}, but its ${promise} ${told}`;
+  const first = evidence(accepted?.origin ?? origin, `${who} ${cast}`);
   const second = evidence(origin, `${who}'s ${promise} ${told}`);
   if (order < 0) violations.addViolation('safe-at', text, first, second);
   else violations.addMissingEvent('safe-at', text, first, second);

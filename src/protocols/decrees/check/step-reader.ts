@@ -30,9 +30,10 @@ import {
   recordReceivedPromise,
   ValidityChecker,
 } from './proposals.js';
+import { isFeigned } from '../../../checker/verdict/counting.js';
 import type { Violations } from '../../../checker/verdict/violations.js';
 import * as promises from './acceptors.js';
-import { DecreeHistories, type DecreeHistory } from './acceptors.js';
+import { type AcceptorHistory, DecreeHistories, type DecreeHistory } from './acceptors.js';
 
 type BootInput = Extract<Input, { type: 'boot' }>;
 
@@ -77,10 +78,7 @@ export class DecreeStepReader {
     for (const effect of effects) this.#effect(record, effect);
   }
 
-  /**
-   * Checks that a restarted node's disk holds what the node had reported writing. Skips nodes whose disk was lost and
-   * replaced.
-   */
+  /** Checks that a restarted node's disk holds its promises and votes, unless that disk was lost and replaced. */
   #boot(record: StepRecord, boot: BootInput): void {
     const { node, incarnation } = record;
     this.#starts.set(node, { record, canVote: boot.canVote });
@@ -97,13 +95,17 @@ export class DecreeStepReader {
           disk.accepted = written.proposal;
         }
         this.#markUntraceable(history, written.proposal.value);
-        this.#vote(history, node, boot.canVote, written.proposal, record);
+        this.#vote(history, node, written.proposal, record);
       }
       if (written.type === 'decided') this.#judgeDecidedValue(record, history, written.proposal.value, 'decided', true);
     }
     for (const history of this.#decreeHistories.liveHistories()) {
       history.proposers.delete(node);
-      if (!boot.canVote || !this.violations.acceptors.has(node) || incarnation === 1) continue;
+      if (!this.violations.acceptors.has(node) || incarnation === 1) continue;
+      if (!boot.canVote) {
+        promises.recordLostDisk(promises.acceptorHistoryOf(history, node), record);
+        continue;
+      }
       const disk = disks.get(history.decree) ?? { promised: null, accepted: null };
       promises.judgeRecovery(this.violations, history, node, disk, record);
       promises.acceptorHistoryOf(history, node).recoveredState = {
@@ -117,16 +119,14 @@ export class DecreeStepReader {
   #persist(record: StepRecord, written: PersistRecord): void {
     if (written.type !== 'promised' && written.type !== 'accepted') return;
     const history = this.#decreeHistories.historyOf(written.decree);
-    // A node that has lost its original disk no longer counts as an acceptor, so we ignore its writes. If such a node
-    // sends a promise or a vote, `#send` reports a violation.
-    if (history === null || !this.#canVote(record.node)) return;
+    if (history === null) return;
     const acceptor = promises.acceptorHistoryOf(history, record.node);
     if (written.type === 'promised') {
       promises.judgePromiseWritten(this.violations, acceptor, written.ballot, record);
       return;
     }
     promises.judgeAcceptance(this.violations, acceptor, written.proposal, record);
-    this.#vote(history, record.node, true, written.proposal, record);
+    this.#vote(history, record.node, written.proposal, record);
   }
 
   #effect(record: StepRecord, effect: Effect): void {
@@ -166,20 +166,31 @@ export class DecreeStepReader {
       judgeBallot(this.violations, history, message.proposal, record, 'proposer');
       return;
     }
-    const start = this.#starts.get(node);
-    if (start !== undefined && !start.canVote) {
-      if (message.type === 'accepted')
-        promises.discountVote(history, message.proposal, { acceptor: node, reason: 'lost-disk' });
-      promises.judgeVoteFromOtherDisk(this.violations, node, voteText(message, this.violations), record, start.record);
-      return;
-    }
-    if (message.type === 'accepted') promises.judgeVote(this.violations, history, node, message.proposal, record);
+    const acceptor = promises.acceptorHistoryOf(history, node);
+    if (acceptor.lostWithDisk !== null)
+      promises.judgeLostDisk(this.violations, acceptor, node, voteText(message, this.violations), record);
+    if (message.type === 'accepted') this.#sendVote(record, history, acceptor, message.proposal);
     else {
-      const acceptor = promises.acceptorHistoryOf(history, node);
       promises.judgePromiseSent(this.violations, acceptor, message.ballot, record);
       judgePromiseReport(this.violations, history, message, record);
       if (message.accepted !== null) judgeBallot(this.violations, history, message.accepted, record, 'report');
     }
+  }
+
+  /** A vote that the acceptor has stored, or has sent before, is already counted. */
+  #sendVote(record: StepRecord, history: DecreeHistory, acceptor: AcceptorHistory, vote: Proposal): void {
+    const { node, effects } = record;
+    const ballot = judgeBallot(this.violations, history, vote, record);
+    if (ballot.voters.has(node)) return;
+    const { promised } = acceptor;
+    if (promised !== null && isFeigned(vote.ballot, promised.value, effects)) {
+      promises.reportFeignedVote(this.violations, promised, vote, record);
+      if (!ballot.pretenders.includes(node)) ballot.pretenders = [...ballot.pretenders, node];
+      return;
+    }
+    promises.judgeAcceptance(this.violations, acceptor, vote, record);
+    promises.reportUnstoredVote(this.violations, vote, record);
+    countVote(this.violations, history, ballot, node, record);
   }
 
   #readDecision(record: StepRecord, effect: Extract<Effect, { type: 'chosen' | 'decide' }>): void {
@@ -224,12 +235,12 @@ export class DecreeStepReader {
         this.#inferVote(record, cause, history, message.ballot);
         if (message.accepted === null) break;
         this.#markUntraceable(history, message.accepted.value);
-        this.#vote(history, cause.from, this.#couldVoteThen(cause), message.accepted, record);
+        this.#vote(history, cause.from, message.accepted, record);
         break;
       case 'accepted':
         this.#inferVote(record, cause, history, message.proposal.ballot);
         this.#markUntraceable(history, message.proposal.value);
-        this.#vote(history, cause.from, this.#couldVoteThen(cause), message.proposal, record);
+        this.#vote(history, cause.from, message.proposal, record);
         break;
       case 'accept':
         this.#markUntraceable(history, message.proposal.value);
@@ -244,19 +255,13 @@ export class DecreeStepReader {
 
   #inferVote(record: StepRecord, cause: MessageKey, history: DecreeHistory, ballot: Ballot): void {
     const { from, incarnation } = cause;
-    if (!this.#couldVoteThen(cause)) {
-      const start = this.#starts.get(from);
-      promises.judgeVoteFromOtherDisk(
-        this.violations,
-        from,
-        `a promise or vote for ballot ${this.violations.ballotText(ballot)}`,
-        record,
-        start?.record ?? record,
-      );
-      return;
-    }
     const acceptor = promises.acceptorHistoryOf(history, from);
     const start = this.#starts.get(from);
+    if (start?.canVote === false && start.record.incarnation === incarnation) {
+      const what = `a promise or vote for ballot ${this.violations.ballotText(ballot)}`;
+      promises.judgeLostDisk(this.violations, acceptor, from, what, record);
+      return;
+    }
     if (acceptor.recoveredState === null && start?.canVote === true && start.record.incarnation > incarnation) {
       // The acceptor has restarted since it sent this message, and its disk had nothing for this decree. We note the
       // empty disk here. The check below then reports that the acceptor forgot the message's ballot.
@@ -265,26 +270,12 @@ export class DecreeStepReader {
     promises.judgeUnreportedBallot(this.violations, acceptor, from, { value: ballot, origin: record, incarnation });
   }
 
-  /** Records a vote. It counts toward a quorum only if the acceptor still has its original disk (`seated`). */
-  #vote(history: DecreeHistory, node: NodeId, seated: boolean, proposal: Proposal, record: StepRecord): void {
-    const ballot = judgeBallot(this.violations, history, proposal, record);
-    if (!seated || !this.violations.acceptors.has(node)) return;
-    if (ballot === null) promises.discountVote(history, proposal, { acceptor: node, reason: 'second-value' });
-    else countVote(this.violations, history, ballot, node, record);
+  #vote(history: DecreeHistory, node: NodeId, proposal: Proposal, record: StepRecord): void {
+    countVote(this.violations, history, judgeBallot(this.violations, history, proposal, record), node, record);
   }
 
   #markUntraceable(history: DecreeHistory, value: string): void {
     if (!history.submittedValues.has(value)) history.untraceableValues.add(value);
-  }
-
-  #canVote(node: NodeId): boolean {
-    return this.#starts.get(node)?.canVote ?? true;
-  }
-
-  /** Whether the sender was allowed to vote when it sent this message. Returns true if we do not know. */
-  #couldVoteThen({ from, incarnation }: MessageKey): boolean {
-    const start = this.#starts.get(from);
-    return start === undefined || start.record.incarnation !== incarnation || start.canVote;
   }
 }
 

@@ -7,11 +7,13 @@ import {
   type Ballot,
   type BallotFormatter,
   compareBallots,
+  isSameProposal,
   type NodeId,
   type Proposal,
 } from '../../../../paxos/ballot.js';
 import { type Effect, isSingleDecreeRecord, type PersistRecord } from '../../../../paxos/effect.js';
 import type { Message } from '../../../../paxos/message.js';
+import { isFeigned } from '../../../../checker/verdict/counting.js';
 import type { Finding } from '../../../../sim/explore/search.js';
 import { formatQuantity } from '../../../../views/words/words.js';
 import { labelOf } from '../../../../paxos/configuration.js';
@@ -22,7 +24,7 @@ import { majorityQuorums } from '../../../../paxos/quorum.js';
 export type NodeHistory = {
   /** Highest ballot that the node promised, on disk or in a message. */
   readonly promised: Ballot | null;
-  /** Proposals that the node accepted. */
+  /** Proposals that the node voted for, on disk or in a message. */
   readonly votes: readonly Proposal[];
   /** Proposals that the node sent to acceptors. */
   readonly proposals: readonly Proposal[];
@@ -48,7 +50,7 @@ export function historyAfterStep(
   for (const effect of effects)
     if (effect.type === 'persist') history = historyAfterPersist(history, effect.record, findings, ballotText);
   for (const effect of effects) {
-    if (effect.type === 'send') history = historyAfterSend(history, effect.message, findings, ballotText);
+    if (effect.type === 'send') history = historyAfterSend(history, effect.message, effects, findings, ballotText);
     if (effect.type === 'chosen' || effect.type === 'decide')
       history = historyAfterDecision(history, effect.proposal, findings);
   }
@@ -62,18 +64,18 @@ export function findingsOfRestart(
   ballotText: BallotFormatter,
 ): readonly Finding[] {
   const last = votes.at(-1);
-  const property = 'promise-monotone';
   if (isLowerBallot(disk.promised, promised)) {
     return [
       {
-        property,
+        property: 'promise-monotone',
         text: `restarted and forgot that it had promised ballot ${optionalBallotText(promised, ballotText)}`,
       },
     ];
   }
   if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return [];
   const rule = 'An acceptor must remember its votes as well as its promises';
-  return [{ property, text: `restarted and forgot that it had accepted ${proposalText(last, ballotText)}. ${rule}` }];
+  const text = `restarted and forgot that it had accepted ${proposalText(last, ballotText)}. ${rule}`;
+  return [{ property: 'accept-respects-promise', text }];
 }
 
 /** The highest ballots that a disk holds as promised and as accepted. */
@@ -101,16 +103,8 @@ function historyAfterPersist(
   switch (record.type) {
     case 'promised':
       return historyAfterPromise(facts, record.ballot, findings, ballotText);
-    case 'accepted': {
-      const { proposal } = record;
-      if (isLowerBallot(proposal.ballot, facts.promised)) {
-        const promised = optionalBallotText(facts.promised, ballotText);
-        const text = `accepts ${proposalText(proposal, ballotText)}, despite its promise for ballot ${promised}`;
-        findings.push({ property: 'accept-respects-promise', text });
-      }
-      const promised = isLowerBallot(proposal.ballot, facts.promised) ? facts.promised : proposal.ballot;
-      return { ...facts, promised, votes: withProposal(facts.votes, proposal) };
-    }
+    case 'accepted':
+      return historyAfterVote(facts, record.proposal, findings, ballotText);
     case 'decided':
       return historyAfterDecision(facts, record.proposal, findings);
     case 'round':
@@ -118,22 +112,38 @@ function historyAfterPersist(
   }
 }
 
+function historyAfterVote(
+  facts: NodeHistory,
+  proposal: Proposal,
+  findings: Finding[],
+  ballotText: BallotFormatter,
+): NodeHistory {
+  const isBelow = isLowerBallot(proposal.ballot, facts.promised);
+  if (isBelow) {
+    const promised = optionalBallotText(facts.promised, ballotText);
+    const text = `accepts ${proposalText(proposal, ballotText)}, despite its promise for ballot ${promised}`;
+    findings.push({ property: 'accept-respects-promise', text });
+  }
+  return { ...facts, promised: isBelow ? facts.promised : proposal.ballot, votes: withProposal(facts.votes, proposal) };
+}
+
 function historyAfterSend(
   facts: NodeHistory,
   message: Message,
+  effects: readonly Effect[],
   findings: Finding[],
   ballotText: BallotFormatter,
 ): NodeHistory {
   if (message.type === 'accept') return { ...facts, proposals: withProposal(facts.proposals, message.proposal) };
   if (message.type === 'accepted') {
-    if (!facts.votes.some((vote) => isSameProposal(vote, message.proposal))) {
-      const { value, ballot } = message.proposal;
-      const text =
-        `says that it accepted "${value}" in ballot ${ballotText(ballot)}, but has not stored this vote. A later ` +
-        'proposer may never hear of the vote';
-      findings.push({ property: 'accept-respects-promise', text });
-    }
-    return facts;
+    const { proposal } = message;
+    if (facts.votes.some((vote) => isSameProposal(vote, proposal))) return facts;
+    const text =
+      `says that it accepted ${proposalText(proposal, ballotText)}, but has not stored this vote. A later ` +
+      'proposer may never hear of the vote';
+    findings.push({ property: 'accept-respects-promise', text });
+    if (isFeigned(proposal.ballot, facts.promised, effects)) return facts;
+    return historyAfterVote(facts, proposal, findings, ballotText);
   }
   if (message.type !== 'promise') return facts;
   const last = facts.votes.at(-1) ?? null;
@@ -185,9 +195,6 @@ function withProposal(proposals: readonly Proposal[], added: Proposal): readonly
 const isLowerBallot = (a: Ballot | null, b: Ballot | null): boolean =>
   b !== null && (a === null || compareBallots(a, b) < 0);
 
-const isSameProposal = (a: Proposal, b: Proposal): boolean =>
-  compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value;
-
 const proposalText = ({ value, ballot }: Proposal, ballotText: BallotFormatter): string =>
   `"${value}" in ballot ${ballotText(ballot)}`;
 
@@ -213,15 +220,36 @@ export function checkProperties(propertyContext: PropertyContext, nodes: readonl
   return predicates.flatMap((predicate) => predicate(propertyContext, nodes) ?? []);
 }
 
-/** Checks that all decisions are equal. */
-function checkAgreement({ configuration }: PropertyContext, nodes: readonly HistoryOfNode[]): Finding | null {
-  const decisions = nodes.flatMap(({ node, history }) => history.decisions.map(({ value }) => ({ node, value })));
-  const [first] = decisions;
-  const other = decisions.find(({ value }) => value !== first?.value);
-  if (first === undefined || other === undefined) return null;
-  const who = [first, other].map(({ node, value }) => `${labelOf(configuration, node)} decided "${value}"`);
+/** Checks that at most one value is chosen, and that all decisions are equal. */
+function checkAgreement(
+  { configuration, ballotText }: PropertyContext,
+  nodes: readonly HistoryOfNode[],
+): Finding | null {
+  const acceptors = historiesOf(configuration.acceptors, nodes);
+  const { phase2 } = majorityQuorums(configuration.acceptors.length);
+  const chosen = acceptors.flatMap(({ votes }) => votes).filter((vote) => votesFor(acceptors, vote) >= phase2);
+  const both = twoValuesOf(chosen.sort((a, b) => compareBallots(a.ballot, b.ballot)));
+  if (both !== null) {
+    const what = both.map((proposal) => proposalText(proposal, ballotText));
+    return { property: 'agreement', text: `two different values are chosen: ${what.join(', and ')}` };
+  }
+  const rivals = twoValuesOf(
+    nodes.flatMap(({ node, history }) => history.decisions.map(({ value }) => ({ node, value }))),
+  );
+  if (rivals === null) return null;
+  const who = rivals.map(({ node, value }) => `${labelOf(configuration, node)} decided "${value}"`);
   return { property: 'agreement', text: `two different values are decided: ${who.join(', but ')}` };
 }
+
+/** Returns the first item, and the first with another value. */
+function twoValuesOf<Item extends { readonly value: string }>(items: readonly Item[]): readonly Item[] | null {
+  const [first] = items;
+  const other = items.find(({ value }) => value !== first?.value);
+  return first === undefined || other === undefined ? null : [first, other];
+}
+
+const votesFor = (acceptors: readonly NodeHistory[], proposal: Proposal): number =>
+  acceptors.filter(({ votes }) => votes.some((vote) => isSameProposal(vote, proposal))).length;
 
 /** Checks that every value that is proposed, accepted or decided was submitted. */
 function checkValidity(
@@ -296,9 +324,7 @@ function checkChosenMeansQuorum(
   const { phase2 } = majorityQuorums(configuration.acceptors.length);
   for (const { node, history } of nodes) {
     for (const decision of history.decisions) {
-      const votes = acceptors.filter((acceptor) =>
-        acceptor.votes.some((vote) => isSameProposal(vote, decision)),
-      ).length;
+      const votes = votesFor(acceptors, decision);
       if (votes >= phase2) continue;
       const isProposer = configuration.proposers.includes(node);
       const what = `${labelOf(configuration, node)} treats ${proposalText(decision, ballotText)} as chosen`;

@@ -17,7 +17,7 @@ import { lacksRule } from '../../../../views/cluster/lacks-rule.js';
 import { type ProposalVotes, votersAmong } from '../../../../views/trace/decree-history.js';
 import { DecreeReferee } from '../../../../views/trace/decree-referee.js';
 import { type Judgement, noJudgement, type Report, withReport } from '../../../../views/trace/judgement.js';
-import { castVoteOf, readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
+import { readEffect, type StepEvent } from '../../../../views/trace/step-events.js';
 import { findSentMessage } from '../../../../views/trace/step.js';
 import { ClusterFold } from '../../../../views/cluster/cluster-fold.js';
 import { createDecreeTracker } from '../node-steps.js';
@@ -169,7 +169,7 @@ export class VotingStatus {
     // A broken proposer may not store its round.
     if (opened !== null && findSentMessage(record, 'prepare')?.decree === this.decree)
       this.#startBallot(node, opened.round);
-    const vote = castVoteOf(record);
+    const vote = this.#referee?.judgement.reply?.type === 'vote' ? findSentMessage(record, 'accepted') : null;
     if (vote?.decree === this.decree) this.#checkVote(node, vote.proposal, promised);
     for (const effect of effects) this.#foldEvent(node, readEffect(effect));
   }
