@@ -69,6 +69,14 @@ describe('every claim is true', () => {
     expect(findings.unmet(['a node must propose a value'])).toEqual([]);
   });
 
+  test('when a restarted replica knows a decision from its disk alone', { tags: 'slow' }, () => {
+    const name = 'applies-over-holes';
+    const findings = new Findings();
+    findings.read(name, troubledRunOf(brokenVersionOf(name), [name], 500053));
+    expect([...findings.falseClaims]).toEqual([]);
+    expect(findings.unmet(['a value is decided'])).toEqual([]);
+  });
+
   test('in all stories, which have each form of each claim', { tags: 'slow' }, async () => {
     const findings = new Findings();
     for (const name of bugNames) findings.read(name, await storyOf(name));

@@ -53,6 +53,9 @@ export type Tally = { readonly count: number; readonly needed: number };
 /** A value's name without its quotes, and up to its first cut. A member is just its number. */
 const bare = (name: string): string => name.replace(/"|^a (?=no-op)|:[0-9a-f]{4}…|\br(?=\d)/g, '').replace(/ ?….*/, '');
 
+const isSameVote = (one: Deed, other: Deed): boolean =>
+  (['node', 'slot', 'ballot', 'value'] as const).every((key) => one[key] === other[key]);
+
 export class Recount {
   readonly layout: ClusterLayout;
   readonly votes: Deed[] = [];
@@ -64,6 +67,11 @@ export class Recount {
   readonly heardVotes: HeardVote[] = [];
   /** The newest incarnation of each node. */
   readonly lives = new Map<string, { readonly incarnation: number; readonly disk: string; isRunning: boolean }>();
+  /** The nodes that have voted below their promise, sent a vote without storing it, or lost one in a restart. */
+  readonly faultyVoters = new Set<string>();
+  readonly #storedVotes: Deed[] = [];
+  /** Stored or sent. A vote is a promise, too. In a log, a promise is for all slots. */
+  readonly #promises: Pick<Deed, 'node' | 'disk' | 'slot' | 'rank'>[] = [];
   readonly #configurations = new Map<string, MemberConfiguration>();
   #event = 0;
 
@@ -86,9 +94,14 @@ export class Recount {
     if (input.type === 'boot') {
       this.lives.set(this.label(node), { incarnation, disk: input.disk ?? '', isRunning: true });
       // A crash may have come between a vote's write and the record of its step.
-      for (const stored of input.recovered) this.#foldStored(stored, record);
+      const disk = input.recovered.flatMap((stored) => (stored.type === 'checkpoint' ? stored.records : [stored]));
+      for (const stored of disk) this.#foldStored(stored, record);
+      this.#foldKnownSlots(disk, record);
+      if (input.canVote) this.#findLostVotes(disk, record);
     }
     this.#foldInput(record);
+    // A step writes before it sends.
+    for (const effect of effects) if (effect.type === 'persist') this.#foldStored(effect.record, record);
     for (const effect of effects) this.#foldEffect(effect, record);
   }
 
@@ -198,14 +211,26 @@ export class Recount {
     if (effect.type === 'configured')
       this.#configurations.set(JSON.stringify(effect.configuration), effect.configuration);
     if (effect.type === 'send') this.#foldSent(effect.message, record);
-    if (effect.type === 'persist') this.#foldStored(effect.record, record);
   }
 
   #foldSent(message: Message, record: StepRecord): void {
     const deed = (slot: number, proposal: Proposal): Deed => this.#deed(record, slot, proposal);
-    // A broken acceptor may write only its promise for a vote. If it writes nothing, it repeats a vote, or feigns one.
-    if (message.type === 'accepted' && record.effects.some(({ type }) => type === 'persist'))
-      this.#addVote(deed(message.decree, message.proposal));
+    if (message.type === 'promise') this.#addPromise(record, message.decree, message.ballot);
+    if (message.type === 'slot-promise') this.#addPromise(record, 0, message.ballot);
+    if (message.type === 'accepted') {
+      const vote = deed(message.decree, message.proposal);
+      if (!this.#storedVotes.some((stored) => isSameVote(stored, vote))) this.faultyVoters.add(vote.node);
+      // Below its promise, an acceptor that writes nothing only repeats a vote, or feigns one.
+      if (!this.#isBelowPromise(vote) || record.effects.some(({ type }) => type === 'persist')) this.#addVote(vote);
+    }
+    // These name no value, so a vote of a log counts once it is stored.
+    if (message.type === 'slot-accepted' || message.type === 'broadcast-accepted') {
+      const count = message.type === 'slot-accepted' ? message.count : message.digests.length;
+      for (let slot = message.first; slot < message.first + count; slot++) {
+        const { node, ballot } = deed(slot, { ballot: message.ballot, value: '' });
+        if (this.about(this.#storedVotes, { node, slot, ballot }).length === 0) this.faultyVoters.add(node);
+      }
+    }
     if (message.type === 'promise' && message.accepted !== null)
       this.reports.push(deed(message.decree, message.accepted));
     if (message.type === 'slot-promise')
@@ -218,14 +243,61 @@ export class Recount {
   }
 
   #foldStored(stored: PersistRecord, record: StepRecord): void {
-    if (stored.type === 'checkpoint' && record.input.type === 'boot')
-      for (const each of stored.records) this.#foldStored(each, record);
-    if (stored.type === 'accepted') this.#addVote(this.#deed(record, stored.decree, stored.proposal));
+    if (stored.type === 'promised') this.#addPromise(record, stored.decree, stored.ballot);
+    if (stored.type === 'log-promised') this.#addPromise(record, 0, stored.ballot);
+    if (stored.type === 'accepted') this.#storeVote(record, stored.decree, stored.proposal);
     if (stored.type === 'decided' && record.input.type === 'boot')
       this.decisions.push(this.#deed(record, stored.decree, stored.proposal));
     if (stored.type !== 'log-accepted') return;
     const { ballot, first, values } = stored;
-    for (const [index, value] of values.entries()) this.#addVote(this.#deed(record, first + index, { ballot, value }));
+    for (const [index, value] of values.entries()) this.#storeVote(record, first + index, { ballot, value });
+  }
+
+  /** Below the slot of `log-known`, the disk's decision is that of `log-decided`, or else its latest vote. */
+  #foldKnownSlots(disk: readonly PersistRecord[], record: StepRecord): void {
+    const [votes, decided] = [new Map<number, Proposal>(), new Map<number, Proposal>()];
+    let end = 0;
+    for (const stored of disk) {
+      if (stored.type === 'log-known') end = stored.decided;
+      if (stored.type === 'log-decided')
+        for (const [index, proposal] of stored.proposals.entries()) decided.set(stored.first + index, proposal);
+      if (stored.type === 'log-accepted')
+        for (const [index, value] of stored.values.entries())
+          votes.set(stored.first + index, { ballot: stored.ballot, value });
+    }
+    for (const [slot, proposal] of new Map([...votes, ...decided]))
+      if (slot < end) this.decisions.push(this.#deed(record, slot, proposal));
+  }
+
+  /** A log has another property for this. */
+  #findLostVotes(disk: readonly PersistRecord[], record: StepRecord): void {
+    if (this.layout.log !== undefined) return;
+    const kept = disk.flatMap((each) =>
+      each.type === 'accepted' ? this.#deed(record, each.decree, each.proposal) : [],
+    );
+    for (const vote of this.about(this.votes, { node: this.label(record.node) }))
+      if (!kept.some((each) => isSameVote(each, vote))) this.faultyVoters.add(vote.node);
+  }
+
+  #storeVote(record: StepRecord, slot: number, proposal: Proposal): void {
+    const vote = this.#deed(record, slot, proposal);
+    if (record.input.type !== 'boot' && this.#isBelowPromise(vote)) this.faultyVoters.add(vote.node);
+    this.#storedVotes.push(vote);
+    this.#addVote(vote);
+  }
+
+  #addPromise(record: StepRecord, slot: number, ballot: Ballot): void {
+    this.#promises.push(this.#deed(record, slot, { ballot, value: '' }));
+  }
+
+  /** An acceptor of single decrees stays the same one with a new disk. One of a log does not. */
+  #isBelowPromise({ node, disk, slot, rank }: Deed): boolean {
+    return this.#promises.some(
+      (each) =>
+        each.node === node &&
+        each.rank > rank &&
+        (this.layout.log === undefined ? each.slot === slot : each.disk === disk),
+    );
   }
 
   #addProposal(proposal: Deed): void {
@@ -234,6 +306,7 @@ export class Recount {
   }
 
   #addVote(vote: Deed): void {
+    this.#promises.push(vote);
     if (!this.votesFor(vote).some(({ node, disk }) => node === vote.node && disk === vote.disk)) this.votes.push(vote);
   }
 

@@ -1,0 +1,113 @@
+/** Holds the checker's verdicts and certificates against the recount of the raw records, in runs of the broken versions. */
+import { describe, expect, test } from 'vitest';
+import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
+import { createJudge } from '../../../src/checker/judge.js';
+import { type PropertyName, subject } from '../../../src/checker/verdict/verdict.js';
+import { decreeNumber } from '../../../src/paxos/ballot.js';
+import { bugNames } from '../../../src/paxos/bugs.js';
+import type { TraceRecord } from '../../../src/schema/trace.js';
+import { allBrokenVersions, brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
+import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
+import { testSeeds } from '../../seeds.js';
+import { isOfDecrees } from '../../sim/gallery/kills.js';
+import { Recount } from './recount.js';
+import { rivalsOf, storyOf, troubledRunOf } from './runs.js';
+
+/** Says where the checker and the recount differ. */
+function differencesIn(trace: readonly TraceRecord[]): readonly string[] {
+  const records = trace.at(-1)?.kind === 'end' ? trace : [...trace, endRecordOf(trace)];
+  const recount = new Recount(records);
+  const judge = createJudge(false, Infinity);
+  const certifier = new DecisionCertifier(null);
+  for (const record of records) for (const reader of [recount, judge, certifier]) reader.fold(record);
+  const { violations } = judge.verdict();
+  const violationsOf = (name: PropertyName) => violations.filter(({ property }) => property === name);
+  const differences: string[] = [];
+  const compare = (what: string, ofChecker: Iterable<unknown>, ofRecount: Iterable<unknown>): void => {
+    const [one, other] = [ofChecker, ofRecount].map((items) => [...new Set(items)].sort().join(', '));
+    if (one !== other) differences.push(`${what}: the checker has [${one}], and the recount [${other}]`);
+  };
+
+  const chosen = recount.votes.filter((vote) => recount.isChosen(vote));
+  const slots = [...new Set([...recount.votes, ...recount.decisions].map(({ slot }) => slot))];
+  const valuesOf = (deeds: typeof chosen, slot: number) =>
+    new Set(recount.about(deeds, { slot }).map(({ value }) => value));
+  for (const slot of slots) {
+    const decree = decreeNumber(slot);
+    const certified = [...certifier.certificatesOf(decree), ...certifier.certificatesFromVotes(decree)]
+      .filter(({ votes, quorum }) => votes.length >= quorum.phase2)
+      .map(({ proposal }) => proposal.value);
+    compare(`chosen in ${slot}`, certified, valuesOf(chosen, slot));
+  }
+
+  const accusedSlots = violationsOf('agreement').flatMap(({ evidence }) =>
+    evidence.flatMap((each) => each[subject]?.slot ?? []),
+  );
+  const contested = (deeds: typeof chosen) => slots.filter((slot) => valuesOf(deeds, slot).size > 1);
+  compare(
+    'slots with two chosen values that violate agreement',
+    accusedSlots.filter((slot) => contested(chosen).includes(slot)),
+    contested(chosen),
+  );
+  if (recount.layout.log === undefined) {
+    compare('decrees without agreement', accusedSlots, [...contested(chosen), ...contested(recount.decisions)]);
+    const early = recount.decisions.filter(
+      (decision) =>
+        !recount.isQuorum(
+          recount.votesFor(decision).filter(({ event }) => event <= decision.event),
+          'phase2',
+          decision.slot,
+        ),
+    );
+    for (const { text, evidence } of [...violationsOf('chosen-means-quorum'), ...violationsOf('learned-means-chosen')])
+      if (!early.some(({ node }) => evidence[1].node !== null && node === recount.label(evidence[1].node)))
+        differences.push(`a quorum had voted, though the checker says: ${text}`);
+  }
+
+  const accused = violationsOf('accept-respects-promise').flatMap(({ evidence }) => evidence[1].node ?? []);
+  compare('nodes that broke accept-respects-promise', accused.map(recount.label), recount.faultyVoters);
+  return differences;
+}
+
+describe('the checker counts as the recount does', () => {
+  test.for(['forgets-accepted', 'forgets-promise', 'reuses-ballot', 'wiped-disk-votes'] as const)(
+    'in the story of %s',
+    async (name) => expect(differencesIn(await storyOf(name))).toEqual([]),
+  );
+
+  test('in all stories', { tags: 'slow' }, async () => {
+    const differences: string[] = [];
+    for (const name of bugNames) differences.push(...differencesIn(await storyOf(name)).map((it) => `${name}, ${it}`));
+    expect(differences).toEqual([]);
+  });
+
+  test.each(testSeeds(3))('in a seeded run of each quirk (seeds from %i)', { tags: 'slow' }, async (first) => {
+    const differences: string[] = [];
+    for (const [index, version] of allBrokenVersions.entries()) {
+      const { name } = version;
+      const seed = first + index;
+      const runs = [
+        troubledRunOf(version, [name], seed),
+        ...(isOfDecrees(version) ? [await rivalsOf([name], seed)] : []),
+      ];
+      differences.push(...runs.flatMap(differencesIn).map((it) => `${name}, seed ${seed}, ${it}`));
+    }
+    expect(differences).toEqual([]);
+  });
+
+  test.each(testSeeds(2))('with two quirks of an acceptor (seed %i)', { tags: 'slow' }, (seed) => {
+    const names = [
+      'forgets-accepted',
+      'forgets-promise',
+      'accepts-below-promise',
+      'votes-while-refusing',
+      'ballots-without-node',
+      'wiped-disk-votes',
+    ] as const;
+    for (const [index, one] of names.entries())
+      for (const other of names.slice(index + 1))
+        expect(differencesIn(troubledRunOf(brokenVersionOf(other), [one, other], seed)), `${one}, ${other}`).toEqual(
+          [],
+        );
+  });
+});
