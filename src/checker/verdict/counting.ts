@@ -10,7 +10,6 @@ export type DiscountReason =
   /** Only with slots, where a member is a node with one disk. */
   | 'lost-disk'
   | 'not-member'
-  | 'second-value'
   /** A promise in several messages, of which some had not arrived. */
   | 'incomplete';
 
@@ -34,8 +33,6 @@ export function discountReasonText(reason: DiscountReason, who: readonly string[
       return `${names} had lost ${isOne ? 'its disk' : 'their disks'}`;
     case 'not-member':
       return `${names} ${isOne ? 'is not a member' : 'are not members'} for this slot`;
-    case 'second-value':
-      return 'that ballot already has another value, and the checker counts only the first';
     case 'incomplete':
       return `only a part of ${isOne ? 'it' : 'each'} had arrived`;
   }
