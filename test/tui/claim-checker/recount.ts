@@ -94,7 +94,9 @@ export class Recount {
     if (input.type === 'boot') {
       this.lives.set(this.label(node), { incarnation, disk: input.disk ?? '', isRunning: true });
       // A crash may have come between a vote's write and the record of its step.
-      const disk = input.recovered.flatMap((stored) => (stored.type === 'checkpoint' ? stored.records : [stored]));
+      const disk = input.recovered.flatMap<PersistRecord>((stored) =>
+        stored.type === 'checkpoint' ? stored.records : [stored],
+      );
       for (const stored of disk) this.#foldStored(stored, record);
       this.#foldKnownSlots(disk, record);
       if (input.canVote) this.#findLostVotes(disk, record);

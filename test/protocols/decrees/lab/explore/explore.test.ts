@@ -3,7 +3,11 @@
  */
 // @module-tag slow
 import { describe, expect, test } from 'vitest';
-import { singleDecreeFunctions } from '../../../../../src/protocols/decrees/core/machine.js';
+import type { PropertyName } from '../../../../../src/checker/verdict/verdict.js';
+import {
+  type SingleDecreeFunctions,
+  singleDecreeFunctions,
+} from '../../../../../src/protocols/decrees/core/machine.js';
 import type { SingleDecreeBounds } from '../../../../../src/protocols/decrees/lab/explore/bounds.js';
 import { findSingleDecreeCounterexample } from '../../../../../src/protocols/decrees/lab/explore/counterexample.js';
 import type { SingleDecreeWorldOptions } from '../../../../../src/protocols/decrees/lab/explore/world.js';
@@ -36,6 +40,22 @@ describe('the exploration catches broken versions', () => {
       (await exploreHere({ ...options, core: singleDecreeFunctions }, 1, { ...toTheEnd, statesMax: 1000 })).end.state,
     ).not.toBe('violated');
   });
+});
+
+test('an exploration counts votes that were sent and never stored', async () => {
+  const core: SingleDecreeFunctions = {
+    ...singleDecreeFunctions,
+    create: (options) => singleDecreeFunctions.create({ ...options, bugs: new Set(['forgets-accepted']) }),
+  };
+  const explore = async (property: PropertyName, bounds: SingleDecreeBounds) => {
+    const options = { ...shipped(bounds), core, checkedProperties: [property] };
+    return findSingleDecreeCounterexample(await exploreHere(options, 1, toTheEnd), options, ['forgets-accepted']);
+  };
+  const oneAcceptor = { ...small, acceptors: 1 };
+  expect(await explore('chosen-means-quorum', oneAcceptor)).toBeNull();
+  expect(await explore('safe-at', oneAcceptor)).toBeNull();
+  const found = await explore('agreement', { ...oneAcceptor, crashes: 1 });
+  expect(found?.findings).toMatchObject([{ text: expect.stringContaining('two different values are chosen') }]);
 });
 
 const twoRounds: SingleDecreeBounds = { ...small, proposers: 1, rounds: 2, crashes: 2, duplicates: 1 };
