@@ -29,7 +29,14 @@ function rowOf(view: SlotsView, slot: number): unknown[] {
   if (known === null) return [slot, 'hole'];
   const standing = currentProposal(known);
   const ballot = standing === null ? null : formatBallot(standing.ballot);
-  return [slot, ballot, standing?.value, standing?.acceptedBy, known.decision !== null, known.appliedBy];
+  return [
+    slot,
+    ballot,
+    standing?.value,
+    standing?.voters.map(({ node }) => node),
+    known.decision !== null,
+    known.appliedBy,
+  ];
 }
 
 describe('slots', () => {

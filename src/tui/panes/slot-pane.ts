@@ -2,7 +2,14 @@
 import { formatBallotIn, wordingIn } from '../../views/cluster/node-cells.js';
 import { lacksRule } from '../../views/cluster/lacks-rule.js';
 import { containsWords, decreePattern, textMatcher } from '../../views/words/text-filter.js';
-import { currentProposal, shortageOfDecision, type SlotProposal, type SlotView } from '../../views/trace/slots.js';
+import {
+  acceptedBy,
+  currentProposal,
+  shortageOfDecision,
+  type SlotProposal,
+  type SlotView,
+  voteShortage,
+} from '../../views/trace/slots.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { type RunFacts, nodesOf, nodeLabelIn, nodeOf } from '../state/facts.js';
 import { type Glyphs, accent, bold, dim, good, inverse, type Paint, warn } from '../terminal/look.js';
@@ -168,7 +175,7 @@ function paintSlot(
   const number = `${alignRight(String(slot), columns.slotWidth)} `;
   const ballotCell = alignLeft(ballot === null ? '' : formatBallotIn(facts, ballot), columns.ballotWidth);
   const command = `${commandCell(slotValueAndNotes(view, facts), commandColumnWidth(columns, width))} `;
-  const accepted = alignLeft(nodesText(proposal?.acceptedBy ?? [], votersOf(facts)), columns.nodesWidth);
+  const accepted = alignLeft(nodesText(proposal ? acceptedBy(proposal) : [], votersOf(facts)), columns.nodesWidth);
   const stateCell = alignLeft(word, stateColumnWidth);
   const applied = columns.hasExecutedColumn
     ? alignLeft(nodesText(view?.appliedBy ?? [], executorsOf(facts)), columns.nodesWidth)
@@ -270,7 +277,7 @@ export function slotState(slot: SlotView | null, facts: RunFacts): SlotStatus {
   if (slot === null || (slot.proposals.length === 0 && slot.decision === null)) return 'hole';
   if (slot.decision !== null) return lacksVotes(slot, facts) ? 'claimed' : 'decided';
   if (slot.proposals.some((proposal) => isProposalChosen(slot, proposal, facts))) return 'chosen';
-  return slot.proposals.some(({ acceptedBy }) => acceptedBy.length > 0) ? 'accepted' : 'proposed';
+  return slot.proposals.some(({ voters }) => voters.length > 0) ? 'accepted' : 'proposed';
 }
 
 const lacksVotes = (slot: SlotView, facts: RunFacts): boolean =>
@@ -278,11 +285,10 @@ const lacksVotes = (slot: SlotView, facts: RunFacts): boolean =>
   seesAllVotes(facts) &&
   shortageOfDecision(slot, configurationAtSlot(slot.slot, facts) ?? undefined) !== null;
 
-function isProposalChosen({ slot }: SlotView, { acceptedBy }: SlotProposal, facts: RunFacts): boolean {
+function isProposalChosen({ slot }: SlotView, { voters }: SlotProposal, facts: RunFacts): boolean {
   const configuration = configurationAtSlot(slot, facts);
-  const quorum = configuration?.quorums.phase2 ?? facts.cluster.logView?.settings.quorums.phase2 ?? 1;
-  const mayVote = (node: NodeId): boolean => configuration?.members.some((member) => member.node === node) ?? true;
-  return acceptedBy.filter(mayVote).length >= quorum;
+  if (configuration !== null) return voteShortage(voters, configuration) === null;
+  return voters.length >= (facts.cluster.logView?.settings.quorums.phase2 ?? 1);
 }
 
 /** The configuration that is active at the slot; null if the configuration is unknown. */

@@ -5,10 +5,14 @@
 import { type Ballot, compareBallots, decreeNumber, type NodeId, type Slot } from '../../paxos/ballot.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../paxos/members.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
-import type { StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { ProtocolEventsRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
+import { StartDisks } from './start-disks.js';
 import { readDisk, readEffect, readFact, type ReportedEvent } from './step-events.js';
+
+/** An acceptor with the disk on which it voted. That is undefined if the trace lacks the start of its process. */
+export type Voter = { readonly node: NodeId; readonly disk?: string | undefined };
 
 /** A value that was proposed for a slot in one ballot. Only a broken Paxos has two values in one ballot. */
 export type SlotProposal = {
@@ -21,8 +25,8 @@ export type SlotProposal = {
    * or if that ballot is unknown.
    */
   readonly adoptedFrom: Ballot | null;
-  /** Acceptors that have persisted the proposal, in the order of their ids. */
-  readonly acceptedBy: readonly NodeId[];
+  /** Acceptors that have persisted the proposal, in the order of their ids. Only those among the members count. */
+  readonly voters: readonly Voter[];
 };
 
 export type SlotView = {
@@ -83,6 +87,7 @@ class SlotsFold implements UpdatableSlotsView {
   /** The recent slots. Entries are replaced and never mutated, so that copies of this view can share them. */
   private slots = new Map<number, SlotView>();
   private sessions = new ClientSessions();
+  private readonly disks = new StartDisks();
   private first = 0;
   private last = -1;
   /** characters = the sum of `charactersOf` over `slots` */
@@ -127,13 +132,16 @@ class SlotsFold implements UpdatableSlotsView {
   fold(record: TraceRecord): void {
     if (record.kind === 'step') {
       this.sessions.fold(record);
-      for (const effect of record.effects) this.#foldEvent(record.node, readEffect(effect), record.atMs);
+      this.disks.fold(record);
+      for (const effect of record.effects) this.#foldEvent(record, readEffect(effect));
     } else if (record.kind === 'facts') {
-      for (const fact of record.facts) this.#foldEvent(record.node, readFact(fact), record.atMs);
+      this.disks.fold(record);
+      for (const fact of record.facts) this.#foldEvent(record, readFact(fact));
     }
   }
 
-  #foldEvent(node: NodeId, event: ReportedEvent, atMs: number): void {
+  #foldEvent(record: StepRecord | ProtocolEventsRecord, event: ReportedEvent): void {
+    const { node, atMs } = record;
     switch (event.type) {
       case 'propose': {
         const { decree, proposal, adoptedFrom } = event;
@@ -145,7 +153,7 @@ class SlotsFold implements UpdatableSlotsView {
       case 'accepted': {
         if ('proposal' in event) break; // Skip votes of single-decree Paxos.
         const { ballot, first } = event;
-        const voter = event.type === 'accepted' ? node : null;
+        const voter = event.type === 'accepted' ? { node, disk: this.disks.diskAt(record) } : null;
         for (const [index, each] of ('values' in event ? event.values : event.digests).entries()) {
           const value = typeof each === 'string' ? each : null;
           const digest = typeof each === 'string' ? this.#digestOf(first + index, each) : each;
@@ -154,7 +162,7 @@ class SlotsFold implements UpdatableSlotsView {
         break;
       }
       case 'checkpoint':
-        for (const each of readDisk(event.records)) this.#foldEvent(node, each, atMs);
+        for (const each of readDisk(event.records)) this.#foldEvent(record, each);
         break;
       case 'learned':
         if (!event.asProposer)
@@ -177,7 +185,7 @@ class SlotsFold implements UpdatableSlotsView {
     return this.slots.get(slot)?.proposals.find((known) => known.value === value)?.digest ?? digestOfText(value);
   }
 
-  #propose(slot: number, told: Omit<SlotProposal, 'acceptedBy'>, by: NodeId | null, atMs: number): void {
+  #propose(slot: number, told: Omit<SlotProposal, 'voters'>, by: Voter | null, atMs: number): void {
     this.#updateSlot(slot, atMs, (view) => {
       const known = view.proposals.find(
         ({ ballot, digest }) => digest === told.digest && compareBallots(ballot, told.ballot) === 0,
@@ -187,7 +195,7 @@ class SlotsFold implements UpdatableSlotsView {
         digest: told.digest,
         value: told.value ?? known?.value ?? null,
         adoptedFrom: told.adoptedFrom ?? known?.adoptedFrom ?? null,
-        acceptedBy: by === null ? (known?.acceptedBy ?? []) : addNode(known?.acceptedBy ?? [], by),
+        voters: by === null ? (known?.voters ?? []) : addVoter(known?.voters ?? [], by),
       };
       // Most slots see one ballot.
       if (view.proposals.every((each) => each === known)) return { proposals: [proposal] };
@@ -285,6 +293,14 @@ function addNode(nodes: readonly NodeId[], node: NodeId): readonly NodeId[] {
   return nodes.includes(node) ? nodes : [...nodes, node].sort((a, b) => a - b);
 }
 
+function addVoter(voters: readonly Voter[], voter: Voter): readonly Voter[] {
+  if (voters.some(({ node, disk }) => node === voter.node && disk === voter.disk)) return voters;
+  return [...voters, voter].sort((a, b) => a.node - b.node);
+}
+
+/** The nodes that have voted for the proposal, members or not. */
+export const acceptedBy = ({ voters }: SlotProposal): readonly NodeId[] => [...new Set(voters.map(({ node }) => node))];
+
 /** Returns the decided proposal of the slot, or else the one with the highest ballot. */
 export function currentProposal({ proposals, decision }: SlotView): SlotProposal | null {
   if (decision === null) return proposals.at(-1) ?? null;
@@ -295,18 +311,22 @@ export function currentProposal({ proposals, decision }: SlotView): SlotProposal
       : same.find(({ ballot }) => decision.ballot !== null && compareBallots(ballot, decision.ballot) === 0);
   const { ballot, value, digest } = decision;
   if (found !== undefined) return { ...found, value: found.value ?? value };
-  return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, acceptedBy: [] };
+  return ballot === null ? null : { ballot, value, digest, adoptedFrom: null, voters: [] };
 }
 
 /** The members that have voted. voters.length < needed */
 export type VoteShortage = { readonly voters: readonly NodeId[]; readonly needed: number };
 
+/** The members among `voters`. A member is a node with a certain disk. */
+export const votingMembers = (voters: readonly Voter[], { members }: MemberConfiguration): readonly NodeId[] =>
+  members
+    .filter((member) => voters.some(({ node, disk = member.disk }) => node === member.node && disk === member.disk))
+    .map(({ node }) => node);
+
 /** Returns null if the members among `voters` are a quorum. */
-export function voteShortage(
-  voters: readonly NodeId[],
-  { members, quorums }: MemberConfiguration,
-): VoteShortage | null {
-  const counted = members.map(({ node }) => node).filter((node) => voters.includes(node));
+export function voteShortage(voters: readonly Voter[], configuration: MemberConfiguration): VoteShortage | null {
+  const { quorums } = configuration;
+  const counted = votingMembers(voters, configuration);
   return counted.length < quorums.phase2 ? { voters: counted, needed: quorums.phase2 } : null;
 }
 
@@ -363,9 +383,9 @@ export function shortageOfDecision(view: SlotView, configuration?: MemberConfigu
   const { decision, proposals } = view;
   if (decision === null || configuration === undefined || mayHaveDroppedProposals(view)) return null;
   let best = voteShortage([], configuration);
-  for (const { digest, acceptedBy } of proposals) {
+  for (const { digest, voters } of proposals) {
     if (digest !== decision.digest) continue;
-    const shortage = voteShortage(acceptedBy, configuration);
+    const shortage = voteShortage(voters, configuration);
     if (shortage === null) return null;
     if (shortage.voters.length > (best?.voters.length ?? 0)) best = shortage;
   }

@@ -5,13 +5,13 @@
  */
 import { type Decree, decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
-import type { MemberConfiguration } from '../../paxos/members.js';
 import type { Preset } from '../../schema/preset.js';
 import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
 import { haveSameItems } from '../../collections/same-items.js';
 import { keepNewest } from '../../collections/update.js';
-import { lacksRule, namesForeignDisk, withDisk } from '../cluster/lacks-rule.js';
+import { lacksRule } from '../cluster/lacks-rule.js';
 import { forkInto } from './fork.js';
+import { MemberLists } from './member-lists.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
 import { type CastVote, CastVotes } from './cast-votes.js';
 import { readEffect, type StepEvent } from './step-events.js';
@@ -89,12 +89,9 @@ export class TurningPointFold implements TurningPoints {
   private quorum = 1;
   private hasSeveralDecrees = false;
   private leader: NodeId | null = null;
-  /** The configurations of a replicated log, in the order of the slots from which they are active. */
-  private configurations: MemberConfiguration[] = [];
+  private memberLists = new MemberLists(false);
   private readonly disks = new Map<NodeId, string>();
   private lacksRule = false;
-  /** Kept only in a broken run. */
-  private startedDisks: readonly string[] = [];
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
   private readonly castVotes = new CastVotes();
@@ -125,7 +122,8 @@ export class TurningPointFold implements TurningPoints {
       const { node, input, effects, atMs } = record;
       // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
-      if (input.type === 'boot' && input.disk !== undefined) this.#boot(node, input.disk);
+      if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
+      this.memberLists.fold(record);
       const vote = this.castVotes.voteOf(record);
       this.castVotes.fold(record);
       if (vote !== null) this.#foldDecreeVote(node, vote, atMs);
@@ -133,15 +131,10 @@ export class TurningPointFold implements TurningPoints {
     }
   }
 
-  #boot(node: NodeId, disk: string): void {
-    this.disks.set(node, disk);
-    if (this.lacksRule) this.startedDisks = withDisk(this.startedDisks, disk);
-  }
-
   #startRun(preset: Preset): void {
     this.quorum = singleDecreeQuorums(preset.configuration).phase2;
     this.lacksRule = lacksRule(preset);
-    this.configurations = [];
+    this.memberLists = new MemberLists(this.lacksRule);
     this.leader = null;
     this.votes.clear();
   }
@@ -159,7 +152,6 @@ export class TurningPointFold implements TurningPoints {
   #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
     if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(node, event, atMs);
     else if (event.type === 'learned') this.#foldDecision(event.decree, event.proposal);
-    else if (event.type === 'configured') this.#configure(event.configuration);
     else if (event.type === 'became-leader' && this.leader !== node) {
       this.leader = node;
       this.#add({ type: 'leads', node }, atMs);
@@ -177,7 +169,7 @@ export class TurningPointFold implements TurningPoints {
 
   #foldDecision(decree: Decree, proposal: Proposal): void {
     const votes = this.votes.get(decree) ?? [];
-    const isOfSlot = this.configurations.length > 0;
+    const isOfSlot = !this.memberLists.isEmpty;
     if (isOfSlot || votes === 'chosen' || hasQuorum(votes, proposal, this.quorum)) return;
     keepNewest(this.earlyDecisions.add(decisionKey(decree, proposal)), trackedDecreesMax);
   }
@@ -204,7 +196,7 @@ export class TurningPointFold implements TurningPoints {
 
   /** Returns the phase-2 quorum size for the slot. Returns null if `node` is not a member in that slot. */
   #quorumForMember(node: NodeId, slot: number): number | null {
-    const configuration = this.configurations.findLast(({ from }) => from <= slot);
+    const configuration = this.memberLists.at(slot);
     const isMember = configuration?.members.some((each) => each.node === node && each.disk === this.disks.get(node));
     return configuration !== undefined && isMember ? configuration.quorums.phase2 : null;
   }
@@ -218,12 +210,6 @@ export class TurningPointFold implements TurningPoints {
     keepNewest(this.votes.set(decree, votes), trackedDecreesMax);
     const voters = votersAmong(votes, proposal);
     return voters.length >= quorum ? voters : null;
-  }
-
-  #configure(table: MemberConfiguration): void {
-    if (this.configurations.some(({ number }) => number === table.number)) return;
-    if (this.lacksRule && namesForeignDisk(table, this.startedDisks)) return;
-    this.configurations = [...this.configurations, table].sort((a, b) => a.number - b.number);
   }
 
   #add(change: TurningPointEvent, atMs: number): void {

@@ -148,7 +148,9 @@ function compareWithChecker({ facts, picture, feed, event, hasForgeries }: Drawn
         if (isExecuted) check('executed', cell.state === 'decided' || cell.state === 'snapshot', cell);
         if (cell.state === 'decided') check('certificate', isExcused || chosen.includes(cell.text), cell);
         if (cell.state !== 'voted') continue;
-        const vote = facts.slots.slotAt(position)?.proposals.findLast(({ acceptedBy }) => acceptedBy.includes(node));
+        const vote = facts.slots
+          .slotAt(position)
+          ?.proposals.findLast(({ voters }) => voters.some((each) => each.node === node));
         check(
           'voted',
           cell.ballot === ballotText(vote?.ballot ?? null, facts) &&

@@ -60,7 +60,7 @@ const valuesOf = (proposal: SlotProposal | null): readonly string[] =>
   proposal?.value == null ? [] : [briefBatchWords(proposal.value, storedAsText, 'command')];
 
 const chosenProposal = ({ proposals }: SlotView, configuration?: MemberConfiguration): SlotProposal | null =>
-  (configuration && proposals.find(({ acceptedBy }) => voteShortage(acceptedBy, configuration) === null)) ?? null;
+  (configuration && proposals.find(({ voters }) => voteShortage(voters, configuration) === null)) ?? null;
 
 const shortageOutcome = (slot: number, shortage: VoteShortage): Outcome => ({
   text: `the decision in slot ${slot} has ${voteShortageText(shortage)}`,

@@ -11,8 +11,8 @@ import {
 import { logViewOf } from '../../../views/cluster/node-cells.js';
 import { type DecidingRun, labelIn } from '../../../views/cluster/outcome.js';
 import type { ClientRequest } from '../../../views/requests/request.js';
-import { isAlive, type NodeView } from '../../../views/trace/node-view.js';
-import type { SlotProposal } from '../../../views/trace/slots.js';
+import { currentConfiguration, isAlive, type NodeView } from '../../../views/trace/node-view.js';
+import { acceptedBy, type SlotProposal, votingMembers } from '../../../views/trace/slots.js';
 import { formatQuantity, formatThousands } from '../../../views/words/words.js';
 import { firstUndecidedSlot, isCutOff, slotQuorums } from './standing.js';
 
@@ -67,9 +67,11 @@ function campaignText({ node, label, ballot }: NodeView, run: DecidingRun): stri
   return `${label} has ${count} of ${formatQuantity(slotQuorums(run).phase1, 'promise')}`;
 }
 
-function awaitedVotes({ acceptedBy }: SlotProposal, leader: NodeId, run: DecidingRun): Awaited {
+function awaitedVotes(proposal: SlotProposal, leader: NodeId, run: DecidingRun): Awaited {
   const { voters, phase2 } = slotQuorums(run);
-  const missing = voters.filter((node) => !acceptedBy.includes(node));
+  const configuration = currentConfiguration(logViewOf(run));
+  const counted = configuration === null ? acceptedBy(proposal) : votingMembers(proposal.voters, configuration);
+  const missing = voters.filter((node) => !counted.includes(node));
   const count = voters.length - missing.length;
   const links = { peers: [leader], types: ['slot-accept', 'slot-accepted', 'broadcast-accepted'] } as const;
   if (count >= phase2)

@@ -11,13 +11,10 @@ import type { Message } from '../../../paxos/message.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import type { Report } from '../../../views/trace/judgement.js';
-import { StartDisks } from '../../../views/trace/start-disks.js';
-import { readEffect } from '../../../views/trace/step-events.js';
-import { createSlotsView, type VoteShortage, voteShortage } from '../../../views/trace/slots.js';
+import { MemberLists } from '../../../views/trace/member-lists.js';
+import { acceptedBy, createSlotsView, type VoteShortage, voteShortage } from '../../../views/trace/slots.js';
 
 type EffectOf<Type extends Effect['type']> = Extract<Effect, { type: Type }>;
-
-type Voter = { readonly node: NodeId; readonly disk: string | undefined };
 
 /** Older slots and reads get no judgement. */
 const slotsMax = 1_000;
@@ -26,9 +23,7 @@ const readsMax = 1_000;
 export class StepJudge {
   private slots = createSlotsView(slotsMax);
   private readonly nodes = new Map<NodeId, NodeInbox>();
-  private readonly disks = new StartDisks();
-  /** For each slot, the disks on which it has got votes. */
-  private readonly votingDisks = new Map<number, readonly Voter[]>();
+  private readonly memberLists = new MemberLists(true);
 
   fork(): StepJudge {
     return forkInto(new StepJudge(), this);
@@ -36,54 +31,40 @@ export class StepJudge {
 
   /** Call it before the step is judged. */
   fold(record: StepRecord): void {
-    const { node, input, effects } = record;
+    const { node, input } = record;
     this.slots.fold(record);
-    this.disks.fold(record);
+    this.memberLists.fold(record);
     if (input.type === 'boot') this.nodes.delete(node);
     this.#inboxOf(node).fold(record);
-    for (const event of effects.map(readEffect)) {
-      if (event.type !== 'accepted') continue;
-      const voter = { node, disk: this.disks.diskAt(record) };
-      for (let slot = event.first; slot < event.first + event.values.length; slot++)
-        keepNewest(this.votingDisks.set(slot, [...(this.votingDisks.get(slot) ?? []), voter]), slotsMax);
-    }
   }
 
   /**
    * Compares a decision with the votes of `heard`, whose answers in its ballot have reached the node. `voters` leaves
-   * out those that voted for another value. `shortage` counts them by the node's own list of members. It is null
-   * if the votes that were cast are a quorum.
+   * out those that voted for another value. `shortage` counts the slot's members among them. It is null
+   * if the votes that were cast are a quorum. `listed` has the members' nodes.
    */
   judgeCount(
-    node: NodeId,
     { decree, proposal }: Pick<EffectOf<'decide'>, 'decree' | 'proposal'>,
     heard: readonly NodeId[],
-  ): { readonly voters: readonly NodeId[]; readonly shortage: VoteShortage | null } {
+  ): {
+    readonly voters: readonly NodeId[];
+    readonly shortage: VoteShortage | null;
+    readonly listed: readonly NodeId[];
+  } {
     const view = this.slots.slotAt(decree);
     const digest = digestOfText(proposal.value);
     const inBallot = view?.proposals.filter(({ ballot }) => isSameBallot(ballot, proposal.ballot)) ?? [];
-    const cast = inBallot.find((each) => each.digest === digest)?.acceptedBy ?? [];
-    const voters = heard.filter(
-      (voter) => cast.includes(voter) || !inBallot.some(({ acceptedBy }) => acceptedBy.includes(voter)),
-    );
-    const configuration = this.#inboxOf(node).configurations.findLast(({ from }) => from <= decree);
+    const cast = inBallot.find((each) => each.digest === digest)?.voters ?? [];
+    const votes = heard.flatMap((node) => {
+      const own = cast.filter((voter) => voter.node === node);
+      return own.length > 0 || inBallot.some((each) => acceptedBy(each).includes(node)) ? own : [{ node }];
+    });
+    const voters = [...new Set(votes.map(({ node }) => node))];
+    const configuration = this.memberLists.at(decree);
     // Without the proposal, the trace may have missed votes too.
-    const isKnown = configuration !== undefined && inBallot.length > 0;
-    if (!isKnown) return { voters, shortage: null };
-    const shortageOf = (nodes: readonly NodeId[]): VoteShortage | null =>
-      voteShortage(
-        nodes.filter((voter) => !this.#hasVotedOnOtherDisk(voter, decree, configuration)),
-        configuration,
-      );
-    return { voters, shortage: shortageOf([...cast, ...voters]) && shortageOf(voters) };
-  }
-
-  /** A member is a node with a certain disk. */
-  #hasVotedOnOtherDisk(node: NodeId, slot: number, { members }: MemberConfiguration): boolean {
-    const votes = this.votingDisks.get(slot)?.filter((voter) => voter.node === node) ?? [];
-    const mayCount = ({ disk }: Voter): boolean =>
-      disk === undefined || members.some((member) => member.node === node && member.disk === disk);
-    return votes.length > 0 && !votes.some(mayCount);
+    if (configuration === undefined || inBallot.length === 0) return { voters, shortage: null, listed: [] };
+    const shortage = voteShortage([...cast, ...votes], configuration) && voteShortage(votes, configuration);
+    return { voters, shortage, listed: configuration.members.map(({ node }) => node) };
   }
 
   /** The highest vote that the leader's promises have reported for the slot, if it proposes another value there. */

@@ -2,7 +2,13 @@
 import type { NodeId, Slot } from '../../../paxos/ballot.js';
 import { clockText, runningMsBetween } from '../../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../../state/facts.js';
-import { type SlotProposal, type SlotView, currentProposal, leaderOfBallot } from '../../../views/trace/slots.js';
+import {
+  acceptedBy,
+  type SlotProposal,
+  type SlotView,
+  currentProposal,
+  leaderOfBallot,
+} from '../../../views/trace/slots.js';
 import type { State } from '../../state/state.js';
 import { commandsOf, noOp } from '../../../paxos/encoding/command.js';
 import { configurationAtSlot, memberLabels, nodeLabels, slotState } from '../../panes/slot-pane.js';
@@ -109,10 +115,10 @@ function slotStateText(view: SlotView, facts: RunFacts): string {
 }
 
 function proposalLines(proposal: SlotProposal, facts: RunFacts): readonly string[] {
-  const { ballot, value, digest, adoptedFrom, acceptedBy } = proposal;
+  const { ballot, value, digest, adoptedFrom, voters } = proposal;
   const why = lacksRule(facts.cluster.preset) ? '' : ', because that value may already be chosen';
   const accepted =
-    acceptedBy.length === 0 ? 'not accepted by any node yet' : `accepted by ${nodeLabels(acceptedBy, facts)}`;
+    voters.length === 0 ? 'not accepted by any node yet' : `accepted by ${nodeLabels(acceptedBy(proposal), facts)}`;
   return [
     slotPageRow(
       `ballot ${formatBallotIn(facts, ballot)}`,

@@ -11,11 +11,13 @@ import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
+import { slotState } from '../../../../src/tui/panes/slot-pane.js';
 import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import { textWithSubject } from '../../../../src/views/sentences/sentence.js';
 import { testSeeds } from '../../../seeds.js';
 import { exhibitPreset } from '../../../sim/gallery/exhibit-preset.js';
 import { verdictAlone } from '../../../sim/judged.js';
+import { command, diskOf, LogScript, r0, r1 } from '../../log/check/log-script.js';
 import { factsOf, feedOf, headline, steppedTo } from '../../../tui/scene.js';
 
 function traceOf(bug: BugName): readonly TraceRecord[] {
@@ -57,8 +59,12 @@ test.each<[BugName, string]>([
   ],
   [
     'joiner-votes',
-    'r0 takes "put a 1" as decided for slot 0, with 1 of the 2 votes that it needs; votes: r0, r3 (not among its ' +
-      'members: r3)',
+    'r0 takes "put a 1" as decided for slot 0, with 1 of the 2 votes that it needs; votes: r0, r3; r3 is not a member',
+  ],
+  [
+    'founds-twice',
+    'r0 takes "put a 9" as decided for slot 0, with 0 of the 2 votes that it needs; votes: r0, r2; r0 had lost its ' +
+      'disk; r2 had lost its disk',
   ],
   ['counts-votes-without-digest', 'l1 takes a no-op as decided for slot 0, with 0 of the 2 votes that it needs'],
   ['unites-runs', 'p1 decides "x" for slot 0; votes: a1, a2'],
@@ -106,7 +112,27 @@ test('the second row blames no disk for a list of members that was never true', 
 
 test('two values in one ballot have their own voters', () => {
   const proposals = lastFactsOf('reuses-round-of-unseated').slots.slotAt(0)?.proposals ?? [];
-  expect(proposals.map(({ acceptedBy }) => acceptedBy.length)).toEqual([1, 2]);
+  expect(proposals.map(({ voters }) => voters.length)).toEqual([1, 2]);
+});
+
+test.for(['steps', 'decisions'] as const)('a vote from a new disk makes no slot chosen, at level %s', (level) => {
+  const stateAfterVotes = (disk: string) => {
+    const script = LogScript.served();
+    script.exits(r1);
+    script.boots(r1, [], disk);
+    const proposed = script.proposesLog('1.0', 1, [command(2, 'put a 2')]);
+    for (const node of [r0, r1]) script.acceptsLog(node, proposed);
+    const facts = factsOf(feedOf(script.told(level)));
+    return slotState(facts.slots.slotAt(1), facts);
+  };
+  expect([diskOf(r1), diskOf(r1, 1)].map(stateAfterVotes)).toEqual(['chosen', 'accepted']);
+});
+
+test('the slot after a change that takes effect at once is never called chosen', () => {
+  const { turningPoints } = feedOf(traceOf('changes-at-once')).turns;
+  expect(
+    turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? [[change.decree, change.count]] : [])),
+  ).toEqual([[0, 1]]);
 });
 
 test('a slot that a replica has skipped is a hole in its row', () => {
