@@ -6,7 +6,7 @@ import { reduce } from '../../src/tui/reduce.js';
 import { lineOf, splitAtCursor, visiblePart } from '../../src/tui/state/edited-line.js';
 import type { State } from '../../src/tui/state/state.js';
 import { createKeyReader } from '../../src/tui/terminal/keys.js';
-import { factsOf, feedAt, footerRows, stateAt } from './scene.js';
+import { factsOf, feedAt, footerRows, press, stateAt } from './scene.js';
 
 const facts = factsOf(await feedAt('run3', 3_000));
 const run = stateAt(80, 24);
@@ -19,8 +19,8 @@ const backspace = '\u007f';
 const typed = (start: State, bytes: string): State =>
   createKeyReader()
     .read(bytes)
-    .reduce((state, press) => {
-      const action = actionForKey(press, state, facts);
+    .reduce((state, key) => {
+      const action = actionForKey(key, state, facts);
       return action === null ? state : reduce(state, action, facts).state;
     }, start);
 
@@ -83,8 +83,15 @@ describe('outside a line', () => {
     ['Bπ', 'The key "π" is not bound here. Switch to a Latin keyboard layout.'],
     [';', 'The key ";" is not bound here. Press ? for help.'],
     [alt('X'), 'The key "alt-X" is not bound here.'],
-    ['qнн', 'quit? That key is not bound. Switch to a Latin keyboard layout.'],
+    ['qн', 'The key "н" counts as no. Switch to a Latin keyboard layout.'],
+    ['qu', 'The key "u" counts as no.'],
+    [`q${ctrl('bb')}`, 'quit? That key is not bound. Press y or n.'],
   ])('the footer answers %j', (bytes, text) => {
     expect(footerRows(typed(run, bytes), facts).join(' ').replace(/ +/g, ' ')).toContain(text);
+  });
+
+  test.each(['query', 'q;y', 'Ktidy'])('the stray word %j answers no question with yes', (word) => {
+    const { commands } = press(run, facts, ...word);
+    expect(commands.filter(({ type }) => type === 'quit' || type === 'requests')).toEqual([]);
   });
 });

@@ -144,13 +144,14 @@ describe('keys on a node', () => {
     const dead = factsOf(await feedAt('run2', 13_000, [{ atMs: 12_000, request: { type: 'kill', node: a3 } }]));
     expect(requests(['R'], run, dead)).toEqual([]);
     expect(requests(['R', 'enter'], run, dead)).toEqual([]);
-    expect(requests(['R', 'j', 'y'], run, dead)).toEqual([{ type: 'restart', node: a3, wipe: true }]);
+    expect(requests(['R', 'j', 'y'], run, dead)).toEqual([]);
+    expect(requests(['R', 'y'], run, dead)).toEqual([{ type: 'restart', node: a3, wipe: true }]);
   });
 
   test('killing everything asks first', () => {
     expect(requests(['K'])).toEqual([]);
     expect(requests(['K', 'n'])).toEqual([]);
-    expect(requests(['K', 'y']).length).toBe(19);
+    expect(press(run, facts, 'K', 'y').commands).toMatchObject([{ requests: { length: 19 } }]);
   });
 });
 

@@ -11,6 +11,7 @@ import { nodesOf } from '../../src/tui/state/facts.js';
 import { a2, a3, p0, p1 } from '../checker/trace-script.js';
 import { fault, names } from './fault-arbitraries.js';
 import { FaultyRun } from './faulty-run.js';
+import { openDashboard } from './simulated-dashboard.js';
 
 const inForce = ({ facts }: FaultyRun): readonly string[] =>
   faultsInForce(facts).map((known) => faultCommandText(known, nodesOf(facts)));
@@ -179,4 +180,47 @@ test('commands that are malformed or have nothing to act on are refused', () => 
     run.press('esc');
   }
   expect(run.requests).toEqual([]);
+});
+
+describe('in a simulated log, after a delay', () => {
+  async function openAfter(...keys: readonly string[]) {
+    const { store, type, pass } = await openDashboard('replicas');
+    await pass(2_000);
+    await type(...':delay 50ms', 'enter', ...keys);
+    return async function undo() {
+      await type('u');
+      const notice = store.state.notice?.text;
+      await pass(1_000);
+      const halted = nodesOf(store.facts).filter(({ processState }) => processState !== 'up');
+      const faults = faultsInForce(store.facts).map((known) => faultCommandText(known, nodesOf(store.facts)));
+      return { notice, left: [...faults, ...halted.map(({ label }) => label)] };
+    };
+  }
+  const delayEnds = { notice: 'Undone: "delay 50ms" has ended.', left: [] };
+
+  test.each([
+    [[...':kill r1 r2', 'enter'], 'Undone for r1 and r2: kill.'],
+    [[...':pause r1 r2', 'enter'], 'Undone for r1 and r2: pause.'],
+    [[...':lie replicas', 'enter'], expect.stringMatching(/^Undone for r0.*r2: lie\.$/)],
+    [['K', 'y'], expect.stringMatching(/^Undone for .*: kill\.$/)],
+    [
+      [...':stop r1 r2', 'enter', ...':restart r1', 'enter'],
+      'Undone for r2: stop. Nothing to undo: r1 is already running again.',
+    ],
+    [[...':wipe r1', 'enter'], 'Cannot undo the wipe of r1. Press u again to undo the change before it.'],
+    [[...':restart r1 r2', 'enter'], expect.stringContaining('Cannot undo the restart of r1.')],
+  ])('one u is about the whole of %j, and the next one ends the delay', { tags: 'slow' }, async (keys, notice) => {
+    const undo = await openAfter(...keys);
+    expect(await undo()).toEqual({ notice, left: ['delay 50ms'] });
+    expect(await undo()).toEqual(delayEnds);
+  });
+});
+
+test('u does not take a dropped message for the hold before it', async () => {
+  const { store, type, pass } = await openDashboard('replicas');
+  await pass(15_000);
+  await type(...':hold accept', 'enter', ...':put a 1', 'enter');
+  await pass(5_000);
+  await type('h', 'x', 'u');
+  expect(store.state.notice?.text).toContain('Cannot undo the loss of a message.');
 });

@@ -1,7 +1,7 @@
 /** Sends the user's requests, such as a kill or a proposal, to the session, and shows its answers. */
 import { isPauseRequest, type SessionAnswer, type SessionRequest } from '../../schema/session.js';
 import { isProcessRequest } from '../state/pending-requests.js';
-import type { ScreenCommand, UndoableChange } from '../state/state.js';
+import type { RequestCommand, ScreenCommand, UndoableChange } from '../state/state.js';
 import type { Store } from '../store.js';
 import type { CommandContext, OpenRun } from './context.js';
 import { loadingRecordsMin } from '../state/facts.js';
@@ -10,7 +10,7 @@ import type { UserRequest } from '../run-saver.js';
 
 export async function sendRequest(
   { store, run }: CommandContext,
-  { request, doneText, undoableChange }: Extract<ScreenCommand, { type: 'request' }>,
+  { request, doneText, undoableChange }: RequestCommand,
 ): Promise<void> {
   if (run === null) return;
   const { answered, sent } = sendNow(run, request);
@@ -26,9 +26,7 @@ export async function sendRequest(
     run.session.clock?.run();
   }
   if (!isPauseRequest(request)) run.userRequests.push(sent);
-  // Only its user can start a node again that was started by hand.
-  const isFinal = undoableChange?.type === 'end' && run.feed.cluster.isManuallyStarted;
-  showTaken(store, run, { text: doneText, undoableChange: isFinal ? null : (undoableChange ?? null) });
+  showTaken(store, run, { text: doneText, undoableChange: undoableChange ?? null });
 }
 
 function showTaken(store: Store, run: OpenRun, taken: { text: string; undoableChange: UndoableChange | null }): void {
@@ -60,8 +58,9 @@ export async function sendRequests(
   }
   const [first] = refusals.values();
   const { doneText, undoableChange = null } = command;
-  if (first === undefined) showTaken(store, run, { text: doneText, undoableChange });
-  else
+  if (first === undefined || refusals.size < command.requests.length)
+    showTaken(store, run, { text: doneText, undoableChange });
+  if (first !== undefined)
     store.dispatch({
       type: 'refused',
       text: `${refusals.size} of ${command.requests.length} failed: ${first}`,

@@ -6,7 +6,8 @@ import { clockCommands } from './time-keys.js';
 import { exportFormats } from '../../views/diagram/export-formats.js';
 import { didYouMean, nearestName } from '../../views/words/nearest.js';
 import { parseFaultCommand } from './fault-requests.js';
-import { nodeOf, nodesOf, type RunFacts } from '../state/facts.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
+import { expectedNode } from '../state/pending-requests.js';
 import {
   type KeyEffect,
   type ParsedCommand,
@@ -276,7 +277,7 @@ function parseFault({ text, state, facts }: TypedCommand): ParsedCommand {
   return (
     parseWithLeader(text, state, facts) ??
     (isOfOneNode ? parseGroupCommand(line, { state, facts }, parseEach) : null) ??
-    parseNodeCommand(line, facts) ??
+    parseNodeCommand(line, state, facts) ??
     parseFaultCommand(text, state, facts, null) ??
     requestRejected(`"${verb}" is not a command.`)
   );
@@ -339,11 +340,11 @@ function parseSlot({ rest, facts }: TypedCommand): ParsedCommand {
   return parsedEffect(goToSlot(slot));
 }
 
-function parseNodeCommand(words: readonly string[], facts: RunFacts): ParsedCommand | null {
+function parseNodeCommand(words: readonly string[], state: State, facts: RunFacts): ParsedCommand | null {
   const parsed = parseProcessAction(words, nodesOf(facts));
   if (parsed === null || !parsed.ok) return parsed;
   const action = parsed.value;
-  const node = nodeOf(facts, action.node);
+  const node = expectedNode(state, facts, action.node);
   if (node === null) return null;
   if (action.type === 'restart')
     return parsedCommands(restartNode(node, action.wipe, action.wipe ? wipeOutlook(node, facts) : null));

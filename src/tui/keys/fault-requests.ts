@@ -33,8 +33,9 @@ import {
   paceNoteOf,
 } from '../../faults/grammar/node-fault-kinds.js';
 import {
+  type RequestCommand,
   type ScreenCommand,
-  type UndoableChange,
+  type SingleChange,
   type State,
   type Transition,
   transitionTo,
@@ -53,11 +54,9 @@ import { requestRejected } from '../../schema/session.js';
 import { mayControl, type Permission } from './key-row.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { didYouMean } from '../../views/words/nearest.js';
-import { formatList } from '../../views/words/words.js';
+import { formatList, formatNodes } from '../../views/words/words.js';
 import { faultCommandText } from '../../faults/grammar/parse-fault.js';
 import { ruleTypeName } from '../../views/words/message-words.js';
-
-type RequestCommand = Extract<ScreenCommand, { type: 'request' }>;
 
 /**
  * Compares only the fault rules and the partition groups. The arguments may also contain a random seed, which is
@@ -166,19 +165,21 @@ export function healNetwork(state: State, facts: RunFacts): RequestCommand {
   );
 }
 
-/** Reverts a change. Returns null if another user has changed the same fault in the meantime. */
-function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): ScreenCommand | null {
+/** Returns the command that reverts a change, or the reason why there is none. */
+function undoFaultChange(state: State, facts: RunFacts, deed: SingleChange): RequestCommand | string {
+  if (deed.type === 'final') return `Cannot undo ${deed.text}. Press u again to undo the change before it.`;
+  const changedText = `Cannot undo "${deed.text}". Something else has changed the faults since you did that.`;
   if (deed.type === 'network') {
     const now = expectedNetworkFaults(state, facts);
     const after = undoNetworkFaults(now, deed);
-    if (after === null) return null;
+    if (after === null) return changedText;
     const doneText = undoneText(networkFaultsOnlyIn(now, after), networkFaultsOnlyIn(after, now), facts);
     return { type: 'request', request: { type: 'faults', ...after }, doneText };
   }
   const node = expectedNode(state, facts, deed.node);
-  if (node === null) return null;
+  if (node === null) return changedText;
   if (deed.type === 'within') {
-    if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return null;
+    if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return changedText;
     const ended = { ...deed.after, node: deed.node };
     const request = { ...deed.before, node: deed.node };
     const doneText = undoneText([ended].filter(isActiveFault), [request].filter(isActiveFault), facts);
@@ -186,13 +187,14 @@ function undoFaultChange(state: State, facts: RunFacts, deed: UndoableChange): S
   }
   const doneText = deed.undoneText;
   if (deed.type === 'end') {
+    if (facts.cluster.isManuallyStarted) return `Cannot undo ${deed.text}. Start it again in its own terminal.`;
     return isAlive(node)
-      ? null
+      ? `Nothing to undo: ${node.label} is already running again.`
       : { type: 'request', request: { type: 'restart', node: deed.node, wipe: false }, doneText };
   }
   return node.processState === 'paused'
     ? { type: 'request', request: { type: 'resume', node: deed.node }, doneText }
-    : null;
+    : changedText;
 }
 
 const networkFaultsOnlyIn = (one: NetworkFaults, other: NetworkFaults): readonly Fault[] =>
@@ -223,7 +225,7 @@ export const namedFaultsText = (faults: readonly Fault[], facts: RunFacts): stri
 /** Requests these network faults. A request that changes nothing is not added to the undo history. */
 function setNetworkFaults(before: NetworkFaults, after: NetworkFaults, doneText: string, text: string): RequestCommand {
   const { rules, groups } = after;
-  const undoableChange: UndoableChange = { type: 'network', text, before, after };
+  const undoableChange: SingleChange = { type: 'network', text, before, after };
   const request = { type: 'faults', rules, groups } as const;
   return {
     type: 'request',
@@ -282,22 +284,39 @@ export const mayUndoChange: Permission = (state, facts) =>
     ? 'There is nothing to undo. You can undo only changes made in this dashboard.'
     : null);
 
-/**
- * Undoes the last change. If another user has changed the same fault in the meantime, nothing is undone, and the footer
- * says so.
- */
+/** Undoes as much of the last change as can be undone. The footer says why a part of it stays. */
 export function undoLastChange(state: State, facts: RunFacts): Transition {
   const deed = state.undoableChanges.at(-1);
   if (deed === undefined) return transitionTo(state);
   const left = { ...state, undoableChanges: state.undoableChanges.slice(0, -1) };
-  const command = undoFaultChange(state, facts, deed);
-  if (command !== null) return { state: left, commands: [command] };
-  const text =
-    deed.type === 'end'
-      ? `Nothing to undo: ${nodeLabelIn(facts, deed.node)} is already running again.`
-      : `Cannot undo "${deed.text}". Something else has changed the faults since you did that.`;
-  return transitionTo(withFooterNotice(left, text, 'warning'));
+  const results = (deed.type === 'group' ? deed.changes : [deed]).map((each) => undoFaultChange(state, facts, each));
+  const commands = results.filter((each) => typeof each !== 'string');
+  const reason = results.find((each) => typeof each === 'string') ?? '';
+  if (commands.length === 0) return transitionTo(withFooterNotice(left, reason, 'warning'));
+  if (deed.type !== 'group') return transitionTo(left, ...commands);
+  const doneText = `Undone for ${subjectsText(commands, facts)}: ${deed.text}. ${reason}`.trimEnd();
+  return transitionTo(left, { type: 'requests', requests: commands.map(({ request }) => request), doneText });
 }
+
+/** Joins the commands that do the same to several nodes, so that one `u` undoes them. `text` is such as "kill". */
+export function groupCommand(commands: readonly RequestCommand[], text: string, facts: RunFacts): ScreenCommand {
+  const [first] = commands;
+  if (first !== undefined && commands.length === 1) return first;
+  const paceNote = first && isNodeFault(first.request) ? paceNoteOf(first.request, facts.cluster.pace) : '';
+  const changes = commands.flatMap(({ undoableChange }) => undoableChange ?? []);
+  return {
+    type: 'requests',
+    requests: commands.map(({ request }) => request),
+    doneText: `Done for ${subjectsText(commands, facts)}: ${text}${paceNote}.`,
+    ...(changes.length > 0 && { undoableChange: { type: 'group', text, changes } }),
+  };
+}
+
+const subjectsText = (commands: readonly RequestCommand[], facts: RunFacts): string =>
+  formatNodes(
+    commands.flatMap(({ request }) => ('node' in request ? (request.node ?? []) : [])),
+    (node) => nodeLabelIn(facts, node),
+  );
 
 // Commands about faults. The user types them after `:` or in the faults panel.
 

@@ -1,6 +1,7 @@
 /** Keys for the message that is selected on the picture. They are those of the list of held messages. */
 import type { ReleaseAction } from '../../faults/held-messages.js';
 import type { SessionRequest } from '../../schema/session.js';
+import { releaseAsChange } from '../screens/fault-panel.js';
 import type { Flight } from '../../views/trace/flights.js';
 import { formatQuantity } from '../../views/words/words.js';
 import { waitingMessagePage } from '../screens/pages/waiting-message-page.js';
@@ -137,7 +138,7 @@ function release(how: ReleaseAction): KeyEffect {
   return (state, facts) => {
     const flight = selectedMessage(state, facts);
     if (flight === null) return transitionTo(state);
-    const request = { type: 'request', request: requestFor(flight, how) } as const;
+    const request = { type: 'request', request: requestFor(flight, how), ...releaseAsChange(how) } as const;
     // The notice would cover the row that says what to do next. The log tells the same.
     const isGuided = hasTryLine(state) && isInExperiment(state.tries);
     const command = { ...request, doneText: isGuided ? '' : `${doneWords[how]} ${flightText(flight, facts)}.` };

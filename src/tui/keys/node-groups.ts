@@ -2,11 +2,9 @@
 import { parseProcessGroup, splitAtGroup } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { isAlive, type NodeView } from '../../views/trace/node-view.js';
-import { formatNodes } from '../../views/words/words.js';
-import { nodeLabelIn, nodesOf, type RunFacts } from '../state/facts.js';
+import { nodesOf, type RunFacts } from '../state/facts.js';
 import { type ParsedCommand, parsedCommands, type State } from '../state/state.js';
-import { isNodeFault } from '../../schema/node-faults.js';
-import { paceNoteOf } from '../../faults/grammar/node-fault-kinds.js';
+import { groupCommand } from './fault-requests.js';
 import { expectedNode, expectedNodes } from '../state/pending-requests.js';
 import {
   namesLeader,
@@ -46,25 +44,12 @@ export function parseGroupCommand(
   const members = expectedNodes(state, facts).filter(
     (node) => named.value.includes(node.node) && (condition?.fits(node) ?? true),
   );
-  const results = members.map(({ node, label }) => ({ node, parsed: parse([verb, label, ...rest]) }));
-  const taken = results.flatMap(({ node, parsed }) =>
-    parsed.ok ? parsed.commands.flatMap((command) => (command.type === 'request' ? [{ node, command }] : [])) : [],
-  );
-  const [first] = taken;
-  if (first === undefined)
-    return results[0]?.parsed ?? requestRejected(`${noneText(group)} is ${condition?.state ?? 'known'}.`);
-  if (taken.length === 1) return parsedCommands(first.command);
-  const whom = formatNodes(
-    taken.map(({ node }) => node),
-    (node) => nodeLabelIn(facts, node),
-  );
-  const { request } = first.command;
-  const paceNote = isNodeFault(request) ? paceNoteOf(request, facts.cluster.pace) : '';
-  return parsedCommands({
-    type: 'requests',
-    requests: taken.map(({ command }) => command.request),
-    doneText: `Done for ${whom}: ${[verb, ...rest].join(' ')}${paceNote}.`,
-  });
+  const results = members.map(({ label }) => parse([verb, label, ...rest]));
+  const taken = results
+    .flatMap((parsed) => (parsed.ok ? parsed.commands : []))
+    .filter((each) => each.type === 'request');
+  if (taken.length === 0) return results[0] ?? requestRejected(`${noneText(group)} is ${condition?.state ?? 'known'}.`);
+  return parsedCommands(groupCommand(taken, [verb, ...rest].join(' '), facts));
 }
 
 /** Returns null unless the command says "leader". `parse` gets it with the node's name in that place. */

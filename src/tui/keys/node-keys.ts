@@ -1,17 +1,18 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
 import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
-import { nodeLabelIn, nodeOf, type RunFacts } from '../state/facts.js';
+import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 import { lostVoteWarning } from '../parts/protocol-screen.js';
 import { wipeOutlook } from '../state/lost-disks.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import {
   askQuestion,
   type KeyEffect,
+  type RequestCommand,
   type ScreenCommand,
+  type SingleChange,
   type State,
   type Transition,
   transitionTo,
-  type UndoableChange,
 } from '../state/state.js';
 import { promptInPresent } from './time-keys.js';
 import { expectedNode, pendingProcessRequest } from '../state/pending-requests.js';
@@ -22,7 +23,7 @@ import { problemByHand, type ProcessRequestType } from '../../faults/grammar/req
 import { asSentence } from '../../faults/grammar/fault-command.js';
 
 /** Describes how to undo a stop or a kill: by restarting the node. */
-const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): UndoableChange => {
+const undoableNodeStop = ({ label, node }: NodeView, how: 'stop' | 'kill'): SingleChange => {
   const undoneText = `The ${how} is undone: ${label} restarts with the data on its disk.`;
   return { type: 'end', text: `the ${how} of ${label}`, undoneText, node };
 };
@@ -37,7 +38,7 @@ export const stopNode = (node: NodeView): ScreenCommand => ({
   undoableChange: undoableNodeStop(node, 'stop'),
 });
 
-export const killNode = (node: NodeView): ScreenCommand => ({
+export const killNode = (node: NodeView): RequestCommand => ({
   type: 'request',
   request: { type: 'kill', node: node.node },
   doneText: `${node.label} is killed.`,
@@ -49,6 +50,10 @@ export const restartNode = (node: NodeView, wipe: boolean, advice: string | null
   request: { type: 'restart', node: node.node, wipe },
   // Without advice, short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
   doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}. ${advice ?? ''}`.trimEnd(),
+  // The restart of a dead node with its data is no fault.
+  ...((wipe || isAlive(node)) && {
+    undoableChange: { type: 'final', text: `the ${wipe ? 'wipe' : 'restart'} of ${node.label}` },
+  }),
 });
 
 export const pauseNode = (node: NodeView, doneText = `${node.label} is paused.`): ScreenCommand => ({
@@ -182,7 +187,7 @@ function withSelectedNode(request: (node: NodeView) => ScreenCommand): KeyEffect
 }
 
 function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Transition {
-  const node = nodeOf(facts, state.selected);
+  const node = expectedNode(state, facts, state.selected);
   return node === null ? transitionTo(state) : restartOrAsk(state, facts, node, wipe);
 }
 

@@ -7,6 +7,7 @@ import { chosenEntry, type Home, type HomeEntry, type HomeTarget, targetName } f
 import type { Direction } from '../state/list-window.js';
 import { isLoadExpected, toggleLoad } from './load-commands.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
+import { groupCommand } from './fault-requests.js';
 import { killNode } from './node-keys.js';
 import {
   askQuestion,
@@ -249,7 +250,7 @@ export const setPace = (pace: PaceName): ScreenCommand => ({
 function askToKillAll(state: State, facts: RunFacts): Transition {
   const commands = nodesToKill(state, facts).map(killNode);
   const whom = commands.length === 1 ? 'the only node' : `all ${commands.length} nodes`;
-  return transitionTo(askQuestion(state, `Kill ${whom} at once?`, commands));
+  return transitionTo(askQuestion(state, `Kill ${whom} at once?`, [groupCommand(commands, 'kill', facts)]));
 }
 
 /**

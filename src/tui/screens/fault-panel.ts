@@ -22,7 +22,7 @@ import { isHostedRun, nodeOf, nodesOf, type RunFacts, nodeLabelIn } from '../sta
 import { expectedHeldMessages } from '../state/pending-requests.js';
 import { bold, dim, inverse, type Paint, plainPaint, warn } from '../terminal/look.js';
 import { listPaneRows, type PaneOptions, visibleRangeText } from '../parts/list-pane.js';
-import { currentListPage, type ListPage, type State, type ScreenCommand } from '../state/state.js';
+import { currentListPage, type ListPage, type RequestCommand, type State, type ScreenCommand } from '../state/state.js';
 import { alignLeft, truncate, widthOf, wrapText } from '../terminal/width.js';
 import type { NodeView } from '../../views/trace/node-view.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
@@ -377,11 +377,13 @@ export const heldMessageRequest = ({ node, key }: HeldMessageCopy, how: HeldMess
   how,
 });
 
-export function releaseHeldMessage(
-  facts: RunFacts,
-  copy: HeldMessageCopy,
-  how: HeldMessageAction,
-): Extract<ScreenCommand, { type: 'request' }> {
+/** To drop or duplicate a message is a fault, and to deliver it is none. */
+export const releaseAsChange = (how: HeldMessageAction): Pick<RequestCommand, 'undoableChange'> =>
+  how === 'deliver'
+    ? {}
+    : { undoableChange: { type: 'final', text: `the ${how === 'drop' ? 'loss' : 'duplication'} of a message` } };
+
+export function releaseHeldMessage(facts: RunFacts, copy: HeldMessageCopy, how: HeldMessageAction): RequestCommand {
   const what =
     `${heldMessageText(copy, facts)} from ${nodeLabelIn(facts, copy.key.from)} ` +
     `to ${nodeLabelIn(facts, copy.node)}`;
@@ -390,7 +392,7 @@ export function releaseHeldMessage(
     drop: `Dropped: ${what}.`,
     duplicate: `Duplicated: ${what}.`,
   };
-  return { type: 'request', request: heldMessageRequest(copy, how), doneText: done[how] };
+  return { type: 'request', request: heldMessageRequest(copy, how), doneText: done[how], ...releaseAsChange(how) };
 }
 
 export function deliverHeldMessages(state: State, facts: RunFacts): ScreenCommand {
