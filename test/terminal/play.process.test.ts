@@ -52,7 +52,7 @@ describe.each([
     await terminal.until(/^ +SAFE +· play case-1\b[\s\S]* help$/);
     terminal.resize(size.columns, size.rows);
     terminal.press('p');
-    await terminal.until(/Eva proposes: Barbie/);
+    await terminal.until(/Enter proposes Barbie/);
     terminal.press('\r');
     await terminal.until(/Eva picks ballot 2\.Eva/);
   });

@@ -9,7 +9,7 @@ const keys: { readonly [step: string]: readonly (string | RegExp)[] } = {
   promise: ['\r\r\r\r\r'],
   chosen: ['\r\r\r'],
   learn: ['\r\r\r\r\r'],
-  adopt: ['jjp', /Cal proposes: Casablanca/, '\r\r\r\r\r\r'],
+  adopt: ['jjp', /Enter proposes Casablanca/, '\r\r\r\r\r\r'],
   highest: ['jjp', /Cal proposes:/, '\r\r\r', /› Cal to Cal: prepare/, '\u007f\r\r'],
   'without-phase-1': ['jjp', /Cal proposes:/, '\r', /› Cal to Amy: accept/, '\r\r'],
   restart: ['X', /Amy crashes/, 'r'],

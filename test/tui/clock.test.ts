@@ -182,7 +182,6 @@ describe('commands', () => {
       'Type a time after "time", as in "time 1.25s" or "time 1:07". Times count from the start of the run.',
     ],
     ['step back', 'Type a number of events after "step", as in "step 100".'],
-    ['stop clock', 'The clock is stopped already.'],
     ['now then', '"then" is not understood.'],
     ['kill a3', 'You are viewing the past (event 100), which cannot be changed. Press E to return to the present.'],
   ])('%s is refused', (text, reason) => {

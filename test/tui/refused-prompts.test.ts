@@ -52,6 +52,19 @@ test('p asks the user to start a client if the nodes are started manually', () =
   expectRefusal(run, { ...facts, cluster }, 'p', 'no client has started yet. Start a client in another terminal.');
 });
 
+test.each<[string, Partial<RunFacts>, string]>([
+  ['now', {}, 'This is the newest event already.'],
+  ['run', { clockState: 'running' }, 'The clock is running already.'],
+  ['stop clock', { clockState: 'stopped' }, 'The clock is stopped already.'],
+])('":%s" closes its prompt if that is so already', (command, change, text) => {
+  const pressed = press(run, { ...facts, ...change }, ':', ...command, 'enter');
+  expect(pressed).toMatchObject({ commands: [], state: { overlay: null, notice: { text } } });
+});
+
+test.each(['l', 'L'])('%s names a decimal comma', (key) => {
+  expect(footer(press(run, facts, key, ...'12,5', 'enter').state, facts)).toContain('Write it without a comma');
+});
+
 test('l is refused without a selected node', () => {
   expectRefusal({ ...run, selected: null }, facts, 'l', 'No node is selected.');
 });
@@ -141,6 +154,17 @@ test.each(['l', 'L'])('%s in the playground says how to lose a message there', a
   const before = inFlight();
   await type('down', 'x');
   expect(inFlight()).toBe(before - 1);
+});
+
+test.each([
+  ['', 'Oppenheimer'],
+  ['Alien', 'Alien'],
+])('p and %j in the playground propose %s', async (text, value) => {
+  const { store, type } = await openTarget({ type: 'play', scenario: null });
+  await type('p');
+  expect(footer(store.state, store.facts)).toContain('Enter proposes Oppenheimer.');
+  await type(...text, 'enter');
+  expect(JSON.stringify(store.facts.playState?.playedCommands.at(-1))).toContain(`value=${value}"`);
 });
 
 test.each<[string, HomeTarget, readonly string[]]>([

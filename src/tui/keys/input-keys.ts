@@ -36,7 +36,7 @@ import { playCommandCompletions, playInputForms } from './play-input.js';
 import { parseFileName, typedWords } from './file-name.js';
 import { ownCommand } from '../../system/own-command.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
-import { formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
+import { amountRejected, formatRatio, parseTypedRatio } from '../../faults/grammar/fault-grammar.js';
 import { requestRejected } from '../../schema/session.js';
 import { hasLossRatio, parseFaultCommand, setLossRatio } from './fault-requests.js';
 import { crashPointByWord, crashPointWords } from '../../faults/grammar/node-fault-kinds.js';
@@ -169,7 +169,7 @@ const lossForm = (
     const toggled = hasLossRatio(state, facts, node) ? 0 : usualLossRatio;
     const ratio = text.trim() === '' ? toggled : parseTypedRatio(text);
     return ratio === null
-      ? requestRejected(ratioExpectedText('A loss'))
+      ? amountRejected(text.trim(), ratioExpectedText('A loss'))
       : parsedCommands(setLossRatio(state, facts, node, ratio));
   },
 });

@@ -15,6 +15,9 @@ import {
 } from '../state/state.js';
 import { withFreshRound } from '../../views/words/play-words.js';
 
+/** Names of films, one for each friend, which Enter alone proposes. */
+const exampleValues = ['Oppenheimer', 'Alien', 'Casablanca', 'Metropolis', 'Barbie', 'Jaws', 'Psycho', 'Vertigo'];
+
 /** The prompts that differ in the playground. */
 export function playInputForms(
   inputLine: InputLine,
@@ -22,13 +25,16 @@ export function playInputForms(
   playState: PlayState,
 ): { readonly [purpose in InputPurpose]?: InputForm } {
   const proposer = playState.friends[playView.selected.friends]?.name ?? '';
+  const example =
+    playState.freshProposal?.value ?? exampleValues[playView.selected.friends % exampleValues.length] ?? '';
   const play = (command: string): ParsedCommand => parsedCommands({ type: 'play', command, inputLine });
   return {
     propose: {
       prompt: () => `${proposer} proposes:`,
-      hint: () => 'Type the value to propose, and press Enter. ctrl-u clears the line; Esc cancels.',
+      hint: (text) =>
+        `${text.trim() === '' ? `Enter proposes ${example}. Or type a value.` : 'Enter proposes it.'} Esc cancels.`,
       parse: (text) =>
-        parseMove(text, (value) =>
+        parseMove(text.trim() || example, (value) =>
           / \w+=/.test(value)
             ? requestRejected('This value cannot be used, because it contains "=". Type it without the "=".')
             : play(withFreshRound(`propose ${proposer} value=${value}`, playState)),

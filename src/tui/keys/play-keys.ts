@@ -540,7 +540,7 @@ function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transit
     case 'timers':
       return playTextCommand(state, playView, playState.timers[playView.selected.timers]?.command);
     default:
-      return askForValue(state, at);
+      return askForValue(state);
   }
 }
 
@@ -579,13 +579,8 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
       );
 }
 
-/** Names of films, which the input line suggests as values. */
-const exampleValues = ['Oppenheimer', 'Alien', 'Casablanca', 'Metropolis', 'Barbie', 'Jaws', 'Psycho', 'Vertigo'];
-
-/** Opens the input line with a suggested value. */
-function askForValue(state: State, { playView, playState }: PlayContext): Transition {
-  const film = exampleValues[playView.selected.friends % exampleValues.length];
-  return transitionTo(openInput(state, 'propose', playState.freshProposal?.value ?? film));
+function askForValue(state: State): Transition {
+  return transitionTo(openInput(state, 'propose'));
 }
 
 /** Opens the diagram and gives it the focus, or closes it. */

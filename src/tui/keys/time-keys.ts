@@ -103,10 +103,16 @@ const mayCompareBranches: Permission = (_state, facts) =>
       'to rerun from there.'
     : null;
 
-const mayReturnToPresent: Permission = (state, facts) => {
-  const refusal = maySeek(state, facts);
-  return refusal ?? (state.atEvent === null ? 'This is the newest event already.' : null);
-};
+const atPresentAlready: Permission = ({ atEvent }) => (atEvent === null ? 'This is the newest event already.' : null);
+
+const mayReturnToPresent: Permission = (state, facts) => maySeek(state, facts) ?? atPresentAlready(state, facts);
+
+/** To ask for what is so already is no mistake, so the prompt closes, and a notice says it. */
+const unlessDone = (whyNeedless: Permission, effect: KeyEffect): CommandRow['parse'] =>
+  asKey((state, facts) => {
+    const text = whyNeedless(state, facts);
+    return text === null ? effect(state, facts) : transitionTo(withFooterNotice(state, text, 'info'));
+  });
 
 /** While the screen shows a past event, the footer begins with these keys. */
 export const timeKeys: KeySection = {
@@ -420,23 +426,31 @@ export const clockCommands: readonly CommandRow[] = [
   {
     usage: ['run'],
     help: 'resumes a simulation. In any other run, it returns to the present',
-    whyUnavailable: (state, facts) =>
-      facts.clockState === 'running' ? 'The clock is running already.' : mayToggleClock(state, facts),
-    parse: asKey((state, facts) =>
-      (facts.clockState === null && !isOnSteps(state) ? returnToPresent : toggleClock)(state, facts),
+    whyUnavailable: mayToggleClock,
+    parse: unlessDone(
+      (_state, facts) => (facts.clockState === 'running' ? 'The clock is running already.' : null),
+      (state, facts) => (facts.clockState === null && !isOnSteps(state) ? returnToPresent : toggleClock)(state, facts),
     ),
   },
   {
     usage: ['stop clock'],
     names: ['stop clock'],
     help: 'stops a simulation',
-    whyUnavailable: (state, facts) =>
-      facts.clockState === 'stopped' || (facts.clockState === null && state.atEvent !== null)
-        ? 'The clock is stopped already.'
-        : mayToggleClock(state, facts),
-    parse: asKey(toggleClock),
+    whyUnavailable: mayToggleClock,
+    parse: unlessDone(
+      (state, facts) =>
+        facts.clockState === 'stopped' || (facts.clockState === null && state.atEvent !== null)
+          ? 'The clock is stopped already.'
+          : null,
+      toggleClock,
+    ),
   },
-  { usage: ['now'], help: 'returns to the present', whyUnavailable: mayReturnToPresent, parse: asKey(returnToPresent) },
+  {
+    usage: ['now'],
+    help: 'returns to the present',
+    whyUnavailable: maySeek,
+    parse: unlessDone(atPresentAlready, returnToPresent),
+  },
   {
     usage: ['branch'],
     help: '[reruns a simulation from a past event](dashboard.md#go-back-in-time), like `A`',
