@@ -1,4 +1,4 @@
-/** The page of a run shows the same diagram as `export --as text`, and the same verdict as `check`. */
+/** The page of a run tells the same events as `export --as text`, and the same verdict as `check`. */
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
@@ -10,7 +10,7 @@ import type { Preset } from '../../src/schema/preset.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import { withBugs } from '../../src/sim/gallery/broken-versions.js';
 import { runPreset, runWithRandomFaults } from '../../src/sim/seeds/run-seed.js';
-import { actingNodeNames, shortRowSentence } from '../../src/views/diagram/row-text.js';
+import { shortRowSentence } from '../../src/views/diagram/row-text.js';
 import { formatSeconds } from '../../src/views/words/words.js';
 import { repeatTest } from '../repeats.js';
 import { presetNamed } from '../tui/scene.js';
@@ -47,17 +47,28 @@ test.each([
   const selection = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, nodes: null };
   const text = textDiagramOf(run, records, selection, { width: 9_999, level: 'info' });
   const lines = text.trimEnd().split('\n').slice(1);
-  const sentences = rows.map((row) => `${actingNodeNames(row, diagramNames)} ${shortRowSentence(row, diagramNames)}`);
-  expect(sentences.length).toBeGreaterThan(0);
-  expect(
-    lines.map((line, index) => (line.includes(sentences[index]?.trim() ?? '-') ? sentences[index] : line)),
-  ).toEqual(sentences);
-  expect(lines.map((line) => line.trim().split(' ')[0])).toEqual(rows.map(({ atMs }) => formatSeconds(atMs)));
+  expect(rows.length).toBeGreaterThan(0);
+  // The text also merges rows that have others between them.
+  let told = 0;
+  for (const row of rows) {
+    const sentence = shortRowSentence(row, diagramNames);
+    const line = lines[told] ?? '';
+    if (line.trim().startsWith(`${formatSeconds(row.atMs)} `) && line.includes(sentence)) told++;
+    else expect(lines.slice(0, told)).toContainEqual(expect.stringContaining(sentence));
+  }
+  expect(told).toBe(lines.length);
 
   const judge = createJudge(false);
   for (const record of records) judge.fold(record);
   const { state, violations, checked } = judge.verdict();
   expect(verdict).toMatchObject({ state, violations, checked });
+});
+
+test('the state at a row contains its events, and none of a later row', async () => {
+  const { rows, rowEvents } = runStoryOf(await simulatedRecords('run2'));
+  expect(rows.some(({ mergedEvents }) => mergedEvents.length > 0)).toBe(true);
+  expect(rowEvents).toEqual(rows.map(({ event, mergedEvents }) => mergedEvents.at(-1) ?? event));
+  expect(rows.slice(1).filter(({ event }, before) => event < (rowEvents[before] ?? 0))).toEqual([]);
 });
 
 test('the arrows go through the rows by steps, the same both ways', async () => {

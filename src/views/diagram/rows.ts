@@ -77,6 +77,8 @@ export class DiagramRows {
     private readonly showsRoutine: boolean,
     /** Events that keep a row of their own, above all later events. */
     private readonly pinnedEvents: ReadonlySet<number> = new Set(),
+    /** Whether no event moves above a row that the level `info` shows. Each such row then has a state of its own. */
+    private readonly keepsOrder = false,
   ) {}
 
   /**
@@ -206,6 +208,7 @@ export class DiagramRows {
       }
       if (toldText(earlier) === text && this.#isQuiet(earlier)) return earlier;
       if (isOfFault(row) && isOfFault(earlier)) return null;
+      if (this.keepsOrder && isShownAtLevel(earlier, 'info')) return null;
     }
     return null;
   }
