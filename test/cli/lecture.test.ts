@@ -9,6 +9,7 @@ import { installationAt } from '../../src/cli/on-computer.js';
 import { shippedLectureNames } from '../../src/cli/basics/installation.js';
 import { readLecture } from '../../src/cli/scenarios/lecture.js';
 import { writeFigures, writeHandout } from '../../src/cli/play/lecture-files.js';
+import { judgeEndedTrace } from '../../src/sim/scenario/verdict.js';
 import { createClusterView } from '../../src/views/cluster/cluster-view.js';
 import { createEventLog } from '../../src/views/sentences/event-log.js';
 import { runHere } from './run-here.js';
@@ -44,6 +45,9 @@ test.each(lectures)('%s plays to its end, and has a figure for each step', { tag
   if (!played.ok) expect.fail(played.reason);
   const { steps } = played.lecture;
   expect(steps.length).toBeGreaterThan(5);
+  // The page of a run shows the verdict on all of it, also on what follows the last step.
+  for (const records of new Set(steps.map((step) => step.records)))
+    expect(judgeEndedTrace(records).unknown).toEqual([]);
   // The text of a step must fit into four rows of a terminal with 100 columns.
   expect(steps.filter(({ paragraphs }) => paragraphs.join(' ').length > 400)).toEqual([]);
   const slides = path.join(folder, name, 'slides');
