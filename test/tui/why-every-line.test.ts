@@ -119,6 +119,7 @@ describe('in a log with four slots', () => {
     ['a found row, with the focus on the nodes', ['5', ...search('slot 1 is'), 'tab'], 1],
     ['a selected slot, with the focus on the nodes', ['4', 'up', 'up', 'shift-tab'], 1],
     ['a filtered log', ['2', ...filter('slot 1')], 1],
+    ['a filtered log in a pause', ['Z', '2', ...filter('slot 1')], 1],
     ['filtered messages', ['3', ...filter('slot 1')], 1],
     ['filtered slots', ['4', ...filter('slot 1')], 1],
     ['a filtered diagram, whose last row also has a vote for slot 2', ['5', ...filter('slot 1')], 1],
@@ -145,6 +146,24 @@ describe('in a log with four slots', () => {
       answers.add(answerOf(user));
     }
     expect([answers.has(2), answers.has(noSlot)]).toEqual([true, true]);
+  });
+
+  test.each([
+    ['2', 'catches up: it gets 3 commands for slots 4-6'],
+    ['3', 'slots 4-6'],
+    ['5', 'catches up'],
+  ])('in the pane of key %s, a filter finds a slot within a range, and y explains it', async (key, text) => {
+    const user = await openWith(...':kill r0', 'enter');
+    for (const command of [':put a 1', ':put b 2', ':put c 3', ':restart r0']) {
+      await user.wait(5_000);
+      await user.type(...command, 'enter');
+    }
+    await user.wait(5_000);
+    await user.type(key, ...filter('slot 5'));
+    expect(frameOf(user.store).rows.join('\n')).toContain(text);
+    expect(answerOf(user)).toBe(5);
+    await user.type('esc', 'esc', key, ...filter('slot 3'));
+    expect(frameOf(user.store).rows.join('\n')).not.toContain(text);
   });
 
   test('y under a filter of the diagram does not wait for a frame', async () => {

@@ -4,11 +4,11 @@ import { wordingIn } from '../../views/cluster/node-cells.js';
 import type { Message } from '../../paxos/message.js';
 import { isRoutineMessage, messageCellsOf } from '../../views/words/message-words.js';
 import { carriesWords } from '../../views/sentences/contents.js';
-import { containsWords, textMatcher } from '../../views/words/text-filter.js';
+import { containsWords, decreeNamedBy, textMatcher } from '../../views/words/text-filter.js';
 import { slotWords } from '../../views/words/log-words.js';
 import type { TraceRecord } from '../../schema/trace.js';
 import { releasedMessageType } from '../../schema/released-names.js';
-import type { MessageView } from '../../views/trace/messages.js';
+import { isMessageAbout, type MessageView } from '../../views/trace/messages.js';
 import { formatThousands } from '../../views/words/words.js';
 import { clockCell } from '../state/clock.js';
 import { type RunFacts, nodeLabelIn } from '../state/facts.js';
@@ -70,6 +70,8 @@ export function messageHasWords(message: MessageView, words: string, facts: RunF
       ? known.text
       : `${plainMessageText(message, facts)} ${releasedMessageType(message.message.type)}`.toLowerCase();
   if (text !== known?.text) searchedTexts.set(message, { state: message.state, text });
+  const decree = decreeNamedBy(words);
+  if (decree !== null && isMessageAbout(message.message, decree)) return true;
   return containsWords(text, words) || carriesWords(message.message, words, wordingIn(facts).textOf);
 }
 

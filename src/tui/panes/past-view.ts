@@ -21,6 +21,7 @@ import { shownPane, topPane } from '../state/view.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
 import { nextLineId, type PastMoment } from '../../timeline/timeline.js';
 import { firstDecreeOf, type EventLogLine } from '../../views/sentences/sentence.js';
+import { decreeNamedBy } from '../../views/words/text-filter.js';
 import { explainLastRecord } from '../../views/sentences/explanations.js';
 
 type ShownState = Pick<RunFacts, 'comesLater'> & {
@@ -142,10 +143,10 @@ export class PastView {
 
   #selectedLine(state: State): NonNullable<RunFacts['selectedLine']> | null {
     if (shownPane(state.view) === 'charts') return null;
-    const hasFilter = filterOf(state, focusedList(state)) !== '';
-    const lines = this.#highlightedLines(state, hasFilter);
-    if (lines.length > 0) return { decree: firstDecreeOf(lines) };
-    return hasFilter ? { decree: null, isFilteredOut: true } : null;
+    const filter = filterOf(state, focusedList(state));
+    const lines = this.#highlightedLines(state, filter !== '');
+    if (lines.length > 0) return { decree: firstDecreeOf(lines) ?? decreeNamedBy(filter.toLowerCase()) };
+    return filter !== '' ? { decree: null, isFilteredOut: true } : null;
   }
 
   #highlightedLines(state: State, hasFilter: boolean): readonly Pick<EventLogLine, 'decree'>[] {
@@ -165,9 +166,9 @@ export class PastView {
           .highlighted(hasFilter, viewed && ((row) => coversEvent(row, viewed.event)))
           .map((row) => ({ decree: diagram.decreeOf(row, state) ?? undefined }));
       default: {
-        // An event without a line gets a row of its own, which names the step's input.
+        // An event without a line gets a row of its own, which names the step's input. A filter hides that row.
         const isUnlogged =
-          viewed !== null && eventLog.chosen === null && viewed.firstLineId === nextLineId(eventLogFold);
+          !hasFilter && viewed !== null && eventLog.chosen === null && viewed.firstLineId === nextLineId(eventLogFold);
         if (!isUnlogged) return eventLog.highlighted(hasFilter, viewed && (({ id }) => id >= viewed.firstLineId));
         const input = record?.kind === 'step' ? record.input : null;
         return [{ decree: input?.type === 'message' ? decreeOfMessage(input.message) : null }];

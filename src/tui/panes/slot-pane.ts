@@ -1,7 +1,7 @@
 /** The slot view: the slots of a replicated log, one in each row. This view replaces the event log. */
 import { formatBallotIn, wordingIn } from '../../views/cluster/node-cells.js';
 import { lacksRule } from '../../views/cluster/lacks-rule.js';
-import { containsWords, decreePattern, textMatcher } from '../../views/words/text-filter.js';
+import { containsWords, decreeNamedBy, textMatcher } from '../../views/words/text-filter.js';
 import {
   acceptedBy,
   currentProposal,
@@ -224,7 +224,7 @@ export function slotHasWords(slot: number, words: string, facts: RunFacts): bool
   const view = facts.slots.slotAt(slot);
   const text = (view && searchedTexts.get(view)) ?? `${slot} ${slotText(view, facts)}`.toLowerCase();
   if (view !== null) searchedTexts.set(view, text);
-  return containsWords(text, words) || Number(decreePattern.exec(words)?.[1]) === slot;
+  return containsWords(text, words) || decreeNamedBy(words) === slot;
 }
 
 /** Why the list of slots has no selected one. */

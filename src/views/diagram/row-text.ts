@@ -3,7 +3,7 @@
  * of the sent messages. Lost messages are mentioned too.
  */
 import { carriesWords, contentsHaveWords } from '../sentences/contents.js';
-import { containsWords, decreePattern, textMatcher } from '../words/text-filter.js';
+import { containsWords, decreeNamedBy, textMatcher } from '../words/text-filter.js';
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { labelOf, wordingOf } from '../../paxos/configuration.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
@@ -11,7 +11,7 @@ import type { Message } from '../../paxos/message.js';
 import { messageName, isRoutineMessage } from '../words/message-words.js';
 import {
   decreeOfMessage,
-  decreeRangeOf,
+  isMessageAbout,
   type MessageState,
   type MessageView,
   singleDecreeOf,
@@ -239,7 +239,7 @@ type RowPredicate = (row: DiagramRow) => boolean;
  */
 export function rowFilterOf(text: string, labels: readonly string[], diagramNames: DiagramNames): RowPredicate {
   const isTerm = (word: string): boolean =>
-    decreePattern.test(word) || ballotPattern.test(word) || labels.some((label) => label.toLowerCase() === word);
+    decreeNamedBy(word) !== null || ballotPattern.test(word) || labels.some((label) => label.toLowerCase() === word);
   const testsOf = (phrase: string): readonly RowPredicate[] =>
     phrase
       .replace(/(?:slot|decree) \d+(?!\S)|\S+/g, (word) => (isTerm(word) ? `\n${word}\n` : word))
@@ -258,9 +258,9 @@ export const isRowAboutNode = ({ nodes, messages, turningPoint }: DiagramRow, no
   (turningPoint?.type === 'leads' && turningPoint.node === node);
 
 function rowPredicateOf(term: string, diagramNames: DiagramNames): RowPredicate {
-  const [, number] = decreePattern.exec(term) ?? [];
-  if (number !== undefined)
-    return (row) => isRowAboutDecree(row, Number(number)) || containsWords(searchableRowText(row, diagramNames), term);
+  const decree = decreeNamedBy(term);
+  if (decree !== null)
+    return (row) => isRowAboutDecree(row, decree) || containsWords(searchableRowText(row, diagramNames), term);
   if (ballotPattern.test(term)) {
     const word = new RegExp(`(?<![\\w.])${term.replace('.', '\\.')}(?![\\w.]\\w)`);
     const isIt = (ballot: Ballot): boolean => diagramNames.ballotText(ballot).toLowerCase() === term;
@@ -288,13 +288,13 @@ function searchableRowText(row: DiagramRow, diagramNames: DiagramNames): string 
   return `${names} ${joinActions(actions, row, diagramNames)}`.toLowerCase();
 }
 
-function isRowAboutDecree({ turningPoint, messages }: DiagramRow, decree: number): boolean {
+function isRowAboutDecree({ turningPoint, messages, lines }: DiagramRow, decree: number): boolean {
   if (turningPoint?.type === 'chosen')
     return decree >= turningPoint.decree && decree < turningPoint.decree + turningPoint.count;
-  return messages.some(({ message }) => {
-    const slots = decreeRangeOf(message);
-    return slots !== null && decree >= slots.first && decree < slots.first + slots.count;
-  });
+  return (
+    messages.some(({ message }) => isMessageAbout(message, decree)) ||
+    lines.some(({ slots }) => slots?.includes(decree))
+  );
 }
 
 export function ballotsInMessage(message: Message): readonly Ballot[] {

@@ -1,6 +1,6 @@
 /** Which lines of the event log are shown. */
 import type { NodeId } from '../../paxos/ballot.js';
-import { containsWords, textMatcher } from '../words/text-filter.js';
+import { containsWords, decreeNamedBy, textMatcher } from '../words/text-filter.js';
 import { contentsHaveWords } from './contents.js';
 import { type EventLogLine, type SentenceLevel, sentenceLevels } from './sentence.js';
 
@@ -30,4 +30,5 @@ function shownLevelOf({ level, isOwnWork, isLoss, isResend, isFault }: EventLogL
 /** The node's label is searched too, so "a4 promise" finds a promise made by a4. */
 export const lineHasWords = (line: EventLogLine, lowerCaseWords: string): boolean =>
   containsWords(`${line.label} ${line.text}`.toLowerCase(), lowerCaseWords) ||
+  line.slots?.includes(decreeNamedBy(lowerCaseWords) ?? -1) === true ||
   (line.contents !== undefined && contentsHaveWords(line.contents, lowerCaseWords));

@@ -374,6 +374,11 @@ export function decreeRangeOf(message: Message): { readonly first: number; reado
   }
 }
 
+export function isMessageAbout(message: Message, decree: number): boolean {
+  const range = decreeRangeOf(message);
+  return range !== null && decree >= range.first && decree < range.first + range.count;
+}
+
 export const singleDecreeOf = (first: number, count: number): Decree | null =>
   count === 1 ? decreeNumber(first) : null;
 

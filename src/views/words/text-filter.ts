@@ -1,4 +1,5 @@
 /** The text of a filter. A word that begins with "!" excludes. The rest is a phrase, or several with "|" between them. */
+import { type Decree, decreeNumber } from '../../paxos/ballot.js';
 
 export type TextFilter = {
   /** One of these must occur, if there are any. */
@@ -6,8 +7,11 @@ export type TextFilter = {
   readonly excluded: readonly string[];
 };
 
-/** A phrase that names one slot or decree, by the number in its first group. */
-export const decreePattern = /^(?:slot|decree) (\d+)$/;
+/** The slot or decree that a phrase such as "slot 7" names; null for any other phrase. */
+export function decreeNamedBy(phrase: string): Decree | null {
+  const [, number] = /^(?:slot|decree) (\d{1,15})$/.exec(phrase) ?? [];
+  return number === undefined ? null : decreeNumber(Number(number));
+}
 
 /** Both parts are in lower case. A lone "!" is ordinary text, and so are "\!" and "\|". "!a|b" excludes both words. */
 export function parseTextFilter(text: string): TextFilter {
