@@ -1,4 +1,4 @@
-/** Nothing leaves a real worker before it is durable, however slow its disk is. */
+/** Nothing leaves a real worker before it is durable, however slow its disk is, nor a broken one before it is reported. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,3 +40,14 @@ test.each([
     expect(restarted.visit.records[0]).toMatchObject({ input: { type: 'boot', recovered: [record] } });
   },
 );
+
+test('a broken acceptor that is killed right after its promise has left has reported that step', async () => {
+  const codes = Object.keys(messageTable.promise.codes).map(Number);
+  vi.stubEnv('LAST_DATAGRAM', JSON.stringify({ typeOffset: messageTypeOffset, codes }));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { worker, visit } = await stand.booted({ quirks: ['forgets-promise'] }, diesAfterAnswering);
+  await stand.impostor.send(visit, { type: 'prepare', decree, ballot });
+  expect(await worker.exit).toMatchObject({ signal: 'SIGKILL' });
+  await visit.closed;
+  expect(visit.records.at(-1)).toMatchObject({ input: { message: { type: 'prepare' } } });
+});

@@ -5,6 +5,7 @@ import type { ClusterLayout } from '../../paxos/layout.js';
 import { nodesStartedLater } from '../../schema/preset.js';
 import { isSimulatedRun } from '../../schema/run-origin.js';
 import type { ProcessRecord, RunStartRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import { lacksRule } from '../cluster/lacks-rule.js';
 import { aboutSlots, info, type Sentence } from '../sentences/sentence.js';
 import { forkInto } from '../trace/fork.js';
 import { SlotSkips, skipText } from './skipped-slot.js';
@@ -36,8 +37,9 @@ export class PlanSentences {
 
   /** Describes a node's planned crash. Call it before `fold` gets the exit. */
   crashText(node: NodeId, crashPoint: string): string {
-    // A real process takes the record of the interrupted step with it, so its last step in the log was sent in full.
-    return crashedText(crashPoint, { plan: this.crashPlans.get(node), showsLastStep: isSimulatedRun(this.run) });
+    // A correct worker takes the record of the interrupted step with it, so its last step in the log was sent in full.
+    const showsLastStep = isSimulatedRun(this.run) || lacksRule(this.run.preset);
+    return crashedText(crashPoint, { plan: this.crashPlans.get(node), showsLastStep });
   }
 
   fork(): PlanSentences {

@@ -1,5 +1,6 @@
 /** Recorded texts are made from a kind and fields, and are read back to the same. Their templates are frozen. */
 import { describe, expect, test } from 'vitest';
+import { recordedCrashPoints } from '../../../src/paxos/recorded/crash-points.js';
 import { ignoredReasons, snapshotProblems } from '../../../src/paxos/recorded/ignored-reasons.js';
 import { membershipProblems, results } from '../../../src/paxos/recorded/results.js';
 import { createTextTable, type TextTable } from '../../../src/paxos/recorded/text-table.js';
@@ -24,7 +25,7 @@ test.each(['quorums 2+x (of 1)', 'quorums 222 of 1', 'found a b: c', 'not found 
   },
 );
 
-const released = { ignoredReasons, snapshotProblems, results, membershipProblems };
+const released = { ignoredReasons, snapshotProblems, results, membershipProblems, recordedCrashPoints };
 const samples: Record<string, string | number> = { number: 12, numbers: '1, 2', word: 'x1', text: 'some text' };
 
 describe.each(Object.entries<TextTable<object>>(released))('%s', (_, { templates, textOf, read }) => {
