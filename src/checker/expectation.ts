@@ -14,6 +14,7 @@ import {
 import { type ClusterView, isNotResponding, type NodeView } from '../views/trace/node-view.js';
 import { notRespondingWord } from '../views/words/not-responding.js';
 import { createClusterView } from '../views/cluster/cluster-view.js';
+import { decidedWord } from '../views/cluster/lacks-rule.js';
 import type { ExpectationState } from './verdict/verdict.js';
 import { formatQuantity, formatList } from '../views/words/words.js';
 import { timeLimitText, unmetExpectation } from './verdict/time-limit.js';
@@ -146,7 +147,7 @@ function decidedExpectationState(view: ClusterView, elapsedMs: number, withinMs:
     return {
       state: 'held',
       text:
-        `${chosenProposal.value} is decided, ` +
+        `${chosenProposal.value} is ${decidedWord(view.preset)}, ` +
         `and all ${decidedNodesCount} running learners and clients have learned it`,
     };
   }
@@ -195,7 +196,10 @@ function undecidedExpectationState(
     const value =
       view.chosenProposal?.value ??
       (view.logView?.lastDecidedSlot == null ? 'a value' : `slot ${view.logView.lastDecidedSlot}`);
-    return { state: 'failed', text: `${value} is decided, but the preset expects that nothing is decided` };
+    return {
+      state: 'failed',
+      text: `${value} is ${decidedWord(view.preset)}, but the preset expects that nothing is decided`,
+    };
   }
   if (elapsedMs < withinMs)
     return {

@@ -93,7 +93,7 @@ export function watchSession(
   let isCutOff = false;
   let isSaved = false;
   let lastAtMs = 0;
-  /** The result when the shutdown began. Stopped nodes would make the run look unfinished. */
+  /** The result when the shutdown began. Requests that it interrupts would make the run look unfinished. */
   let beforeEnd: RunResult | null = null;
 
   const resultAt = (elapsedMs: number): RunResult => {
@@ -103,6 +103,13 @@ export function watchSession(
       ...undecidedReason(preset, state, judge.verdict().stuck ?? expectation.silenceText()),
       checks: expectation.checks(),
     };
+  };
+  /** A violation stops a live run early. The log shows the steps that the nodes took until they ended, so these count. */
+  const resultOfStopped = (atShutdown: RunResult): RunResult => {
+    if (atShutdown.expectation.state !== 'open' || judge.verdict().state !== 'violated') return atShutdown;
+    const state = expectation.state(0);
+    const known: ExpectationResult = state.state === 'open' ? { ...state, state: 'unknown' } : state;
+    return { expectation: known, stuck: null, checks: expectation.checks() };
   };
   const watch: SessionWatch = {
     verdict: () => judge.verdict(),
@@ -123,7 +130,7 @@ export function watchSession(
       // The recording is truncated, so a missed deadline is not a failure. Passing time 0 makes the expectation ignore
       // its deadline.
       const inTime = expectation.state(0);
-      // The shutdown stops nodes, so `last` may look unfinished even though the run succeeded. Prefer `beforeEnd`, the
+      // The shutdown interrupts requests, so `last` may look unfinished even though the run succeeded. Prefer `beforeEnd`, the
       // result from before the shutdown, if it was a success and nothing has failed since.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
@@ -140,10 +147,12 @@ export function watchSession(
     const shown: TraceRecord[] = [];
     for (const record of records) {
       if (isShutdown(record)) beforeEnd ??= resultAt(watchContext.shutdownMs ?? lastAtMs);
-      if (isWhole || beforeEnd === null || !isRequestedExit(record)) shown.push(record);
+      else if (record.kind === 'end' && beforeEnd !== null) beforeEnd = resultOfStopped(beforeEnd);
+      const isOfShutdown = beforeEnd !== null && isRequestedExit(record);
+      if (isWhole || !isOfShutdown) shown.push(record);
       if (record.kind === 'process') ownFault ??= fatalErrorIn(record, preset);
       judge.fold(record);
-      expectation.fold(record);
+      if (!isOfShutdown) expectation.fold(record);
       if (record.kind === 'run') ({ preset, url } = record);
       isOver ||= record.kind === 'end';
       isCutOff ||= record.kind === 'end' && cutOffReasonOf(record) !== null;

@@ -152,7 +152,8 @@ async function judgeCluster(
   };
   let result = closingResult();
   const isJudged = hasClusterStarted(start) && interruption.receivedSignal() === null;
-  const printsExpectation = isJudged && options.json !== true;
+  const isViolated = watch.verdict().state === 'violated';
+  const printsExpectation = isJudged && options.json !== true && !isViolated;
   watch.flush();
   if (printsExpectation && !isUnsettled) printExpectation(result);
   // An interrupted run gets no verdict, so it need not wait for a checker that is behind.
@@ -166,8 +167,8 @@ async function judgeCluster(
 
   watch.flush();
   const verdict = watch.finish();
-  // The records that were on their way at the time limit may have brought the outcome, or undone it.
-  if (isUnsettled) result = closingResult();
+  // The records that were on their way may have brought the outcome, or undone it.
+  if (isUnsettled || isViolated) result = closingResult();
   if (isStale && result.expectation.state !== 'held') result = asUnknown(result);
   if (keptPath !== null) {
     const names = new Set(verdict.violations.map(({ property }) => property));

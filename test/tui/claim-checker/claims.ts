@@ -38,7 +38,7 @@ export const claimKinds = {
     holds: (claim, recount) => isChosen(claim, recount) && isChosen({ ...claim, value: claim.other }, recount),
   },
   'a value is decided': {
-    forms: ['^DECIDED <value>  ', '^Why <value> was decided', '<value> is decided, and all'],
+    forms: ['^DECIDED <value>  ', '^Why <value> was decided', '<value> is (?:taken as )?decided, and all'],
     holds: ({ slot, value }, recount) => recount.about(recount.decisions, { slot, value }).length > 0,
   },
   'two values are decided': {
@@ -214,7 +214,7 @@ export const claimKinds = {
   'all learners and clients know the value': {
     forms: [
       '^DECIDED <value>  .*all learners and clients know',
-      '<value> is decided, and all \\d+ running learners and clients have learned it',
+      '<value> is (?:taken as )?decided, and all \\d+ running learners and clients have learned it',
     ],
     holds: (claim, recount) =>
       audience(recount).every((node) => !recount.lives.get(node)?.isRunning || knowers(claim, recount).includes(node)),

@@ -2,6 +2,7 @@
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Role } from '../../../paxos/layout.js';
 import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
 import type { ClusterView, NodeView } from '../../../views/trace/node-view.js';
 import type { Obstacle, Unavailability, UnavailableNode } from '../../../checker/verdict/obstacle.js';
 import {
@@ -25,6 +26,8 @@ export const decreeObstacles: ObstacleFinder = {
     if (view.chosenProposal === null) return obstacleToChoice(view, context);
     if (undecidedNodes(view).length === 0) return null;
     const chosen = view.chosenProposal.value;
+    // A broken node may take a value as decided that is not chosen. Nobody should learn it, so nobody waits for it.
+    if (lacksRule(view.preset) && (context.work as DecreeWork).chosenValue !== chosen) return null;
     if (decidedNodes(view).length > 0) return undeliveredDecision(view, chosen);
     const cause = obstacleToChoice(view, context);
     return cause === null ? null : { kind: 'chosen-unlearned', chosen, cause };
@@ -45,7 +48,7 @@ function contest(view: ClusterView, work: DecreeWork): Obstacle | null {
   const hasValue = [...view.nodes.values()].some(
     (node) => work.holders.has(node.node) && unavailableReason(node, false) === null,
   );
-  if (!work.isChosen && view.chosenProposal === null && !hasValue) return missingValue(view);
+  if (work.chosenValue === null && view.chosenProposal === null && !hasValue) return missingValue(view);
   return work.isDuelling ? duel(view, null, work.rivals, work.ballots) : null;
 }
 

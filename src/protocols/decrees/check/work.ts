@@ -5,7 +5,7 @@
 import type { NodeConditions } from '../../../checker/progress/node-conditions.js';
 import { type Conditions, longLimitMs, type OpenWait, type Unfinished } from '../../../checker/progress/work.js';
 import type { EvidenceRecord } from '../../../checker/verdict/violations.js';
-import { type Ballot, formatBallot, type NodeId } from '../../../paxos/ballot.js';
+import { formatBallot, type NodeId, type Proposal } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Effect } from '../../../paxos/effect.js';
 import { firstDecree, nodesStartedLater } from '../../../schema/preset.js';
@@ -24,9 +24,10 @@ export class DecreeWork {
   holders = new Set<NodeId>();
   private knowing = new Set<NodeId>();
   private isLearned = false;
-  /** The voters of each ballot. With a quorum the value is chosen, even if no node has counted the votes. */
+  /** The acceptors that have stored a vote, for each ballot and value. */
   private votes = new Map<string, Set<NodeId>>();
-  isChosen = false;
+  /** The first value with a quorum of such votes. It is chosen, even if no node has counted them. */
+  chosenValue: string | null = null;
   ballots = 0;
   rivals = new Set<NodeId>();
   private preemptions = 0;
@@ -75,7 +76,7 @@ export class DecreeWork {
   waits({ nodes, links }: Conditions): readonly OpenWait[] {
     const waiting = this.listeners.filter((node) => !this.knowing.has(node) && nodes.runs(node));
     if (waiting.length === 0) return [];
-    const hasValue = this.isChosen || this.isLearned || [...this.holders].some((node) => nodes.runs(node));
+    const hasValue = this.chosenValue !== null || this.isLearned || [...this.holders].some((node) => nodes.runs(node));
     if (this.isElected && !hasValue && this.#hasNodes(nodes)) return [];
     const isDuelling = !this.isLearned && this.#isDuelling(links.stretched(duelEndsAfterMs));
     const wait: OpenWait = {
@@ -145,8 +146,7 @@ export class DecreeWork {
       case 'persist': {
         const saved = effect.record;
         if (saved.type === 'round' && saved.decree === this.decree) this.ballots++;
-        if (saved.type === 'accepted' && saved.decree === this.decree)
-          this.#countVote(record.node, saved.proposal.ballot);
+        if (saved.type === 'accepted' && saved.decree === this.decree) this.#countVote(record.node, saved.proposal);
         break;
       }
       case 'set-timer':
@@ -161,12 +161,12 @@ export class DecreeWork {
     }
   }
 
-  #countVote(node: NodeId, ballot: Ballot): void {
-    if (this.isChosen) return;
-    const key = formatBallot(ballot);
+  #countVote(node: NodeId, { ballot, value }: Proposal): void {
+    if (this.chosenValue !== null) return;
+    const key = `${formatBallot(ballot)} ${value}`;
     const voters = (this.votes.get(key) ?? new Set()).add(node);
     this.votes.set(key, voters);
-    this.isChosen = voters.size >= singleDecreeQuorums(this.run.preset.configuration).phase2;
+    if (voters.size >= singleDecreeQuorums(this.run.preset.configuration).phase2) this.chosenValue = value;
   }
 
   #openDecree(decree: number, record: TraceRecord): void {
@@ -175,7 +175,7 @@ export class DecreeWork {
     this.ballots = 0;
     this.preemptions = 0;
     for (const collection of [this.rivals, this.holders, this.knowing, this.votes]) collection.clear();
-    this.isChosen = false;
+    this.chosenValue = null;
     this.isLearned = false;
     this.#move(record);
   }

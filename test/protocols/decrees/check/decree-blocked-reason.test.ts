@@ -172,6 +172,19 @@ describe('after a value is chosen', () => {
     expect(stuck(chosen().exits(l5))).toBe('x is chosen, but no learner can learn the decision: l5 is down');
   });
 
+  test('a value that a broken node takes as chosen is called so only if a quorum has voted for it', () => {
+    const script = busy(presetOf(small, { quirks: ['small-phase-2-quorum'] }));
+    const vote = (node: NodeId, value: string) =>
+      script.acts(node, persist({ type: 'accepted', decree, proposal: proposal('1.0', value) }));
+    vote(a2, 'x');
+    script.acts(p0, { type: 'chosen', decree, proposal: proposal('1.0', 'x') });
+    expect(stuck(script.exits(l5))).toBeNull();
+    vote(a3, 'y');
+    expect(stuck(script)).toBeNull();
+    vote(a4, 'x');
+    expect(stuck(script)).toBe('x is chosen, but no learner can learn the decision: l5 is down');
+  });
+
   test('if no running node knows it, a quorum is needed to find it again', () => {
     expect(stuck(chosen().exits(p0))).toBeNull(); // p1 finds it with any two acceptors.
     expect(stuck(chosen().exits(p0).exits(a2).exits(a3))).toBe(
