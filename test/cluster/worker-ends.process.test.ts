@@ -32,6 +32,14 @@ describe('the end of a worker', () => {
     expect(await seen.until(processEvent(1, 'exited', 2))).toMatchObject({ event: { code: 0, crashPoint: null } });
   });
 
+  test('a planned crash is named even if the order to stop was on its way', async () => {
+    const crash = { node: nodeId(1), point: 'before-send', on: 'promise', nth: 1 } as const;
+    const { cluster, seen } = await startReady('crashes-before-it-stops', { crashes: [crash] });
+    await cluster.request({ type: 'stop', node: nodeId(1) });
+    const { event } = await seen.until(processEvent(1, 'exited'));
+    expect(event).toMatchObject({ crashPoint: 'before-send of promise number 1' });
+  });
+
   test('a worker that sends invalid frames is disconnected, with a note', async () => {
     const { seen } = await startReady('bad-frames');
     const note = await seen.untilSome((record) => record.kind === 'note' && record.level === 'warning');
