@@ -27,7 +27,7 @@ type CertificateNames = {
 
 type CertificateOptions = {
   readonly time?: TimeFormatter;
-  /** Set while the user must find the bug. The sentences then do not say why a vote was below a promise. */
+  /** Set while the user must find the bug. The sentences then do not say which rule an acceptor has broken. */
   readonly isBugHidden?: boolean;
 };
 
@@ -268,18 +268,23 @@ function proposalText(
   const discounts = discountSentences('promise', discounted, names.nodeLabel);
   const needed = `a quorum needs ${formatQuantity(quorum.phase1, 'promise')}`;
   const tooFew = `That ${discounted.length === 0 ? 'is' : 'leaves'} too few: ${needed}`;
+  const flaws = flawSentences(promises, proposer, quorum.phase1, names);
   // No promise allows a second value in a ballot.
   const isReused = earlierValue !== undefined;
+  const isFlawed =
+    restsOnTwin(promises, quorum.phase1) ||
+    promises.some(({ omittedVote, isReportUnfounded }) => omittedVote !== undefined || isReportUnfounded === true);
   if (reports.length === 0) {
     const place = commands === undefined ? '' : ' for this slot';
     const none = `No promise reported a vote${place}`;
-    const free = isReused ? none : `${none}, so ${proposer} was free to propose any value`;
-    return [`${proposed}, after receiving ${heard}`, ...discounts, isShort ? tooFew : free].join('. ');
+    const free = isReused || isFlawed ? none : `${none}, so ${proposer} was free to propose any value`;
+    return [`${proposed}, after receiving ${heard}`, ...discounts, isShort ? tooFew : free, ...flaws].join('. ');
   }
   const facts = [
     `${proposer} received ${heard}`,
     `In ${promises.length === 1 ? 'it' : 'these'}, ${promiseReportsText(promises, names)}`,
     ...discounts,
+    ...flaws,
   ];
   if (isShort) return [...facts, tooFew, `Yet ${proposed}`].join('. ');
   if (isReused) return [...facts, proposed].join('. ');
@@ -287,7 +292,9 @@ function proposalText(
   const highest = votes.filter((vote) => votes.every((other) => compareBallots(vote.ballot, other.ballot) >= 0));
   const rival = highest.find((vote) => vote.value !== proposal.value);
   const rule = highest.length < votes.length ? ['The vote with the highest ballot wins'] : [];
-  if (rival === undefined && votes.length > 0) return [...facts, ...rule, `So ${proposed}`].join('. ');
+  const trusting = `Trusting these promises, ${proposed}`;
+  if (rival === undefined && votes.length > 0)
+    return [...facts, ...(isFlawed ? [trusting] : [...rule, `So ${proposed}`])].join('. ');
   if (rival !== undefined && !isProposalAllowed(counted, proposal.value, quorum.phase1))
     return [
       ...facts,
@@ -298,7 +305,34 @@ function proposalText(
   const choice = highest.some((vote) => vote.value === proposal.value)
     ? 'The highest of these ballots has two values, so the rule cannot tell which one to take'
     : `Any quorum of the promises is enough, and one of them allows ${value}`;
-  return [...facts, choice, proposed].join('. ');
+  return [...facts, ...(isFlawed ? [trusting] : [choice, proposed])].join('. ');
+}
+
+/** Whether the promises are a quorum only together with those that another process has got. */
+function restsOnTwin(promises: readonly ReceivedPromise[], quorum: number): boolean {
+  const counted = promises.filter(({ discountReason }) => discountReason === undefined);
+  return counted.length >= quorum && counted.filter(({ isForTwin }) => isForTwin !== true).length < quorum;
+}
+
+/** Says why promises do not give the proposer the safety that it takes from them. */
+function flawSentences(
+  promises: readonly ReceivedPromise[],
+  proposer: string,
+  quorum: number,
+  { nodeLabel, value, ballotText, isBugHidden }: CertificateNames,
+): readonly string[] {
+  if (isBugHidden) return [];
+  const omissions = promises.flatMap(({ acceptor, omittedVote: vote }) => {
+    if (vote === undefined) return [];
+    const voted = `${nodeLabel(acceptor)} had voted for ${value(vote.value)} in ballot ${ballotText(vote.ballot)}`;
+    return [`But ${voted}, and its promise LEFT OUT that vote`];
+  });
+  const givers = promises.filter(({ isForTwin }) => isForTwin).map(({ acceptor }) => nodeLabel(acceptor));
+  if (givers.length === 0) return omissions;
+  const [promise, it] = givers.length === 1 ? ['its promise', 'it'] : ['their promises', 'them'];
+  const given = `But ${formatList(givers)} had given ${promise} to a twin, another process with the id ${proposer}`;
+  const counted = restsOnTwin(promises, quorum) ? [`Only by counting ${it} did ${proposer} reach a quorum`] : [];
+  return [...omissions, given, ...counted];
 }
 
 /**

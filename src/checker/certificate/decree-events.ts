@@ -13,6 +13,7 @@ import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { getOrAdd } from '../../collections/update.js';
 import type { DiscountReason } from '../verdict/counting.js';
+import { isHigherReport } from '../../views/trace/judgement.js';
 import type { StepEvent } from '../../views/trace/step-events.js';
 
 /** The voters of a decree or slot, and the sizes of their quorums. */
@@ -42,6 +43,12 @@ export type ReceivedPromise = {
   readonly report: Proposal | null;
   /** Set if the promise does not count. */
   readonly discountReason?: DiscountReason;
+  /** Set if the acceptor gave the promise to another process with the proposer's id. */
+  readonly isForTwin?: true;
+  /** A vote from before the promise that the acceptor had to report, but did not. */
+  readonly omittedVote?: Proposal;
+  /** Set if no record shows that the reported value was proposed in the reported ballot. */
+  readonly isReportUnfounded?: true;
 };
 
 export type Vote = {
@@ -122,6 +129,8 @@ export type ProposalEvents = {
   readonly votes: Vote[];
 };
 
+const proposalKey = ({ ballot, value }: Proposal): string => `${formatBallot(ballot)} ${value}`;
+
 /** Number of latest decrees that are remembered. */
 const decreesMax = 512;
 
@@ -144,8 +153,24 @@ export class DecreeEvents {
   }
 
   proposal(proposal: Proposal): ProposalEvents {
-    const key = `${formatBallot(proposal.ballot)} ${proposal.value}`;
-    return getOrAdd(this.proposals, key, () => ({ proposal, phaseTwoStart: null, votes: [] }));
+    return getOrAdd(this.proposals, proposalKey(proposal), () => ({ proposal, phaseTwoStart: null, votes: [] }));
+  }
+
+  /** Compares a promise for `ballot` with what was proposed and voted for. `isOfDisk` picks the votes that it covers. */
+  withFlaws(promise: ReceivedPromise, ballot: Ballot, isOfDisk = (_vote: Vote): boolean => true): ReceivedPromise {
+    const { acceptor, report } = promise;
+    const isLower = (other: Ballot | null): boolean => other === null || compareBallots(other, ballot) < 0;
+    // Only the record of the vote's own step shows that the promise came later.
+    const isEarlier = ({ promised, heardBy, isRecovered, discountReason }: Vote): boolean =>
+      isLower(promised) && heardBy === null && isRecovered !== true && discountReason === undefined;
+    const [highest = null] = [...this.proposals.values()]
+      .filter(({ votes }) => votes.some((vote) => vote.acceptor === acceptor && isEarlier(vote) && isOfDisk(vote)))
+      .map(({ proposal }) => proposal)
+      .filter((proposal) => isLower(proposal.ballot))
+      .sort((a, b) => compareBallots(b.ballot, a.ballot));
+    if (isHigherReport(highest, report) && highest.value !== report?.value) return { ...promise, omittedVote: highest };
+    const isFounded = report === null || this.proposals.get(proposalKey(report))?.phaseTwoStart != null;
+    return isFounded ? promise : { ...promise, isReportUnfounded: true };
   }
 
   /** Only the votes that have reached the process of this step: a restart forgets them. */

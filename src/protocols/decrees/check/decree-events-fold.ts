@@ -135,7 +135,9 @@ function recordProposal(
   proposal: Proposal,
   start: { atMs: number; adoptedFrom: Ballot | null },
 ): void {
-  events.proposal(proposal).phaseTwoStart ??= { ...start, promises: [...events.ballot(proposal.ballot).promises] };
+  const { ballot } = proposal;
+  const promises = events.ballot(ballot).promises.map((promise) => events.withFlaws(promise, ballot));
+  events.proposal(proposal).phaseTwoStart ??= { ...start, promises };
 }
 
 /** Reconstructs a client's request or an acceptor's vote from its message, if the sender's trace record is lost. */

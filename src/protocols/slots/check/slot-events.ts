@@ -39,6 +39,7 @@ import { readEffect, type StepEvent } from '../../../views/trace/step-events.js'
 type PromiseReport = {
   readonly acceptor: NodeId;
   readonly disk: string | undefined;
+  readonly isForTwin: boolean;
   /** The numbers of the parts that have not arrived. */
   readonly missingParts: Set<number>;
   readonly stateVersion: number;
@@ -152,7 +153,9 @@ export class SlotEventsFold {
     if (known?.missingParts.size === 0) return;
     if (known?.stateVersion !== stateVersion || known.firstSlot !== firstSlot) {
       const missingParts = new Set(Array.from({ length: parts }, (_, index) => index));
-      known = { acceptor: from, disk, missingParts, stateVersion, firstSlot, proposalsBySlot: new Map() };
+      const ownDisk = this.#disks.diskAt(record);
+      const isForTwin = message.to !== undefined && ownDisk !== undefined && message.to !== ownDisk;
+      known = { acceptor: from, disk, isForTwin, missingParts, stateVersion, firstSlot, proposalsBySlot: new Map() };
       ofBallot.set(key, known);
     }
     known.missingParts.delete(part);
@@ -237,10 +240,12 @@ export class SlotEventsFold {
     if (events === null) return;
     const promises = [...(this.#promises.get(promisesKey(proposal.ballot, record))?.values() ?? [])]
       .filter(({ firstSlot }) => firstSlot <= decree)
-      .map(({ acceptor, disk, missingParts, proposalsBySlot }): ReceivedPromise => {
+      .map(({ acceptor, disk, isForTwin, missingParts, proposalsBySlot }): ReceivedPromise => {
         const promise = { acceptor, report: proposalsBySlot.get(decree) ?? null };
         const discountReason = missingParts.size > 0 ? 'incomplete' : this.#outsiderReason(acceptor, disk, decree);
-        return discountReason === undefined ? promise : { ...promise, discountReason };
+        if (discountReason !== undefined) return { ...promise, discountReason };
+        if (isForTwin) return { ...promise, isForTwin };
+        return events.withFlaws(promise, proposal.ballot, (vote) => this.#disksOfVotes.get(vote) === disk);
       });
     events.proposal(proposal).phaseTwoStart ??= { atMs: record.atMs, adoptedFrom, promises };
   }
