@@ -238,9 +238,14 @@ export class Configurations {
 
   /** Returns the latest reported configuration that starts at or before `slot`; null if there is none. */
   configurationAt(slot: number): MemberConfiguration | null {
+    return this.knownAt(slot)?.value ?? null;
+  }
+
+  /** Like `configurationAt`, but with the record that first showed the configuration. */
+  knownAt(slot: number): ValueWithEvidence<MemberConfiguration> | null {
     for (let index = this.#known.length - 1; index >= 0; index--) {
-      const configuration = this.#known[index]?.value;
-      if (configuration !== undefined && configuration.from <= slot) return configuration;
+      const known = this.#known[index];
+      if (known !== undefined && known.value.from <= slot) return known;
     }
     return null;
   }

@@ -291,17 +291,17 @@ export class LogProperties {
   #judgeSeat(history: SlotHistory, candidate: Candidate, acceptor: Acceptor, origin: EvidenceRecord): void {
     if (this.isBroadcast) return;
     const { ballot, digest } = candidate;
-    const configuration = this.configurations.configurationAt(history.slot);
+    const list = this.configurations.knownAt(history.slot);
     // A node that was added again may answer in a slot of its old disk. That vote does not count, but breaks no rule.
-    if (configuration === null || configuration.members.some(({ node }) => node === acceptor.node)) return;
+    if (list === null || list.value.members.some(({ node }) => node === acceptor.node)) return;
     if (!this.configurations.wasEverMember(acceptor)) return; // `recordAccepted` reports this voter.
     const label = this.violations.label(acceptor.node);
     const value = this.violations.batchOrDigestText(digest, valueTextOf(history, digest));
     const what = slotProposalText(value, history.slot, this.violations.ballotText(ballot));
     const text = `${label} accepts ${what}, but ${label} is not among the members that may vote on this slot`;
     const first = evidence(
-      origin,
-      `the member list for slot ${history.slot} (configuration ${configuration.number}) does not include ${label}`,
+      list.origin,
+      `the member list for slot ${history.slot} (configuration ${list.value.number}) does not include ${label}`,
       { slot: history.slot, nodes: [acceptor.node] },
     );
     // The record of a later configuration may be missing.
