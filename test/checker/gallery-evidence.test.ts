@@ -8,8 +8,11 @@ import { certificateLines } from '../../src/checker/certificate/certificate-sent
 import { decreeNumber } from '../../src/paxos/ballot.js';
 import { labelOf } from '../../src/paxos/configuration.js';
 import { createMachine } from '../../src/protocols/machines.js';
+import { brokenVersionOf } from '../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { judgeEndedTrace } from '../../src/sim/scenario/verdict.js';
+import { testSeeds } from '../seeds.js';
+import { troubledRunOf } from '../tui/claim-checker/runs.js';
 
 function storyOf(name: string) {
   const replay = replayScenario(
@@ -53,6 +56,7 @@ test.for<readonly [story: string, present: string, absent: string]>([
   ['fills-holes-early', "this slot's member list does not include r0", 'disk'],
   ['wiped-member-votes', 'does not include r1 with its current disk', 'a value with checksum'],
   ['changes-at-once', 'the commands in the log give the member list', 'lost'],
+  ['changes-at-once', '39 r0: the member list for slot 1', '34 r0: the member list'],
 ])('the evidence of %s says: %s', ([story, present, absent]) => {
   const evidence = evidenceOf(story);
   expect(evidence).toContain(present);
@@ -80,6 +84,13 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
   ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],
   ['wiped-member-votes', 0, 'The promise from r1 does not count, because r1 had lost its disk', 'r2 was free'],
+  ['counts-twins-promises', 0, 'a2 and a3 had given their promises to a twin', 'was free'],
+  ['counts-twins-promises', 0, 'Only by counting them did p1 reach a quorum', 'Only by counting it'],
+  ['omits-slots-from-promise', 0, 'r1 had voted for "put a 1" in ballot 1.r0, and its promise LEFT OUT', 'r2 was free'],
+  ['accept-keeps-promise', 0, 'a3 had voted for y in ballot 1.p1, and its promise LEFT OUT', 'So p2 proposed'],
+  ['unites-runs', 0, 'Trusting these promises, p2 proposed no-op', 'So p2 proposed'],
+  // The vote came after the promise, which was true when it was given.
+  ['accepts-below-promise', 0, 'so p1 was free to propose any value', 'LEFT OUT'],
   ['one-part-is-a-promise', 2, 'because only a part of it had arrived', 'r2 was free'],
   [
     'reuses-round-of-unseated',
@@ -100,5 +111,26 @@ test.for(['forgets-promise', 'accepts-below-promise'])(
     const hidden = certificatesOf(story, 0, true);
     expect(hidden).toContain('a3 had promised ballot 1.p1.');
     expect(hidden).not.toMatch(/FORGOT|BROKE/);
+  },
+);
+
+test('while the bug is hidden, a certificate neither names a vote that a promise left out, nor calls the proposer free', () => {
+  const hidden = certificatesOf('promise-omits-accepted', 0, true);
+  expect(hidden).toContain('from a3 and a4. No promise reported a vote.');
+  expect(hidden).not.toMatch(/LEFT OUT|p1 was free/);
+});
+
+test.for(['promise-omits-accepted', 'omits-slots-from-promise', 'unites-runs'] as const)(
+  'without the bug %s, no certificate finds fault with a promise, whatever fails',
+  (name) => {
+    const promises = testSeeds(20).flatMap((seed) => {
+      const certifier = new DecisionCertifier(null);
+      for (const record of troubledRunOf(brokenVersionOf(name), [], seed)) certifier.fold(record);
+      return Array.from({ length: 50 }, (_, decree) => certifier.certificatesOf(decreeNumber(decree)))
+        .flat()
+        .flatMap(({ chain }) => chain.flatMap((link) => link.promises));
+    });
+    expect(promises.length).toBeGreaterThan(0);
+    expect(promises.filter((each) => each.omittedVote !== undefined || each.isReportUnfounded)).toEqual([]);
   },
 );

@@ -174,7 +174,7 @@ export const claimKinds = {
     forms: [
       '<node> proposes <value>: no promise has reported a vote',
       'for ballot <ballot> .*No promise reports a vote, so <node> proposes',
-      '^Ballot <ballot>.*No promise reported a vote(?: for this slot)?, so <node> was free',
+      '^Ballot <ballot>.*No promise reported a vote',
     ],
     holds: (claim, recount) =>
       recount.about(recount.proposals, claim).some((proposal) => reportsBehind(proposal, recount).length === 0),
