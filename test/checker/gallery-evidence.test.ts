@@ -56,7 +56,7 @@ test.for<readonly [story: string, present: string, absent: string]>([
   ['fills-holes-early', "this slot's member list does not include r0", 'disk'],
   ['wiped-member-votes', 'does not include r1 with its current disk', 'a value with checksum'],
   ['changes-at-once', 'the commands in the log give the member list', 'lost'],
-  ['changes-at-once', '39 r0: the member list for slot 1', '34 r0: the member list'],
+  ['changes-at-once', '38 r0: the member list for slot 1', '34 r0: the member list'],
 ])('the evidence of %s says: %s', ([story, present, absent]) => {
   const evidence = evidenceOf(story);
   expect(evidence).toContain(present);
@@ -88,7 +88,7 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['counts-twins-promises', 0, 'Only by counting them did p1 reach a quorum', 'Only by counting it'],
   ['omits-slots-from-promise', 0, 'r1 had voted for "put a 1" in ballot 1.r0, and its promise LEFT OUT', 'r2 was free'],
   ['accept-keeps-promise', 0, 'a3 had voted for y in ballot 1.p1, and its promise LEFT OUT', 'So p2 proposed'],
-  ['unites-runs', 0, 'Trusting these promises, p2 proposed no-op', 'So p2 proposed'],
+  ['reports-promised-ballot', 0, 'Trusting these promises, p0 proposed x', 'So p0 proposed'],
   // The vote came after the promise, which was true when it was given.
   ['accepts-below-promise', 0, 'so p1 was free to propose any value', 'LEFT OUT'],
   ['one-part-is-a-promise', 2, 'because only a part of it had arrived', 'r2 was free'],
@@ -114,7 +114,7 @@ test.for(['forgets-promise', 'accepts-below-promise'])(
   },
 );
 
-test('while the bug is hidden, a certificate neither names a vote that a promise left out, nor calls the proposer free', () => {
+test('while the bug is hidden, a certificate names no omitted vote, and does not call the proposer free', () => {
   const hidden = certificatesOf('promise-omits-accepted', 0, true);
   expect(hidden).toContain('from a3 and a4. No promise reported a vote.');
   expect(hidden).not.toMatch(/LEFT OUT|p1 was free/);

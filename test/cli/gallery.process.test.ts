@@ -52,6 +52,13 @@ describe('the gallery', () => {
     expect(stdout).not.toContain('was chosen in slot 0');
   });
 
+  test('draws no conclusion from a vote that is left over from another cluster', async () => {
+    const { stdout } = await runHere('gallery', 'unites-runs', '--json');
+    expect(JSON.parse(stdout).certificates[1].chain[0].promises).toContainEqual(
+      expect.objectContaining({ isReportUnfounded: true }),
+    );
+  });
+
   test("says once that the transcript is the nodes' own account", async () => {
     const { stdout } = await runHere('gallery', 'small-phase-2-quorum', '--headless');
     expect(stdout.match(/their own account/g)).toHaveLength(1);
