@@ -77,6 +77,27 @@ describe('restarts of acceptors', () => {
     ]);
   });
 
+  test('an acceptor may answer again once its original disk is back', () => {
+    const script = TraceScript.decided();
+    script.exits(a2);
+    script.restarts(a2, [], false);
+    script.exits(a2);
+    script.restarts(a2, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')]);
+    script.promises(a2, script.prepares('2.1', 'y'), '2.1', proposal('1.0', 'x'));
+    expect(broken(script)).toEqual([]);
+  });
+
+  test('a wiped acceptor has not lost what its new disk holds, even if the record of the write is lost', () => {
+    const script = new TraceScript();
+    script.exits(a2);
+    script.restarts(a2, [], false);
+    script.promises(a2, script.prepares('1.0', 'x'), '1.0', null);
+    script.exits(a2);
+    script.restarts(a2, [onDiskPromise('1.0'), onDiskAccepted('1.0', 'x')], false);
+    script.promises(a2, script.prepares('2.1', 'y'), '2.1', proposal('1.0', 'x'));
+    expect(verdictOf(script.records)).toMatchObject({ violations: [], unknown: [] });
+  });
+
   test('the vote of a wiped acceptor counts, and is no violation if it had promised nothing', () => {
     const script = new TraceScript();
     script.prepares('1.0', 'x');

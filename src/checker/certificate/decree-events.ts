@@ -194,6 +194,8 @@ export class DecreeEvents {
     const { votes } = this.proposal(proposal);
     const known = votes.findIndex(({ acceptor }) => acceptor === vote.acceptor);
     if (known < 0) votes.push(vote);
+    // An acceptor that has feigned a vote may still cast it.
+    else if (votes[known]?.discountReason === 'refused' && vote.discountReason === undefined) votes[known] = vote;
     else if (vote.heardBy !== null && vote.atMs < (votes[known]?.atMs ?? 0)) votes[known] = vote;
   }
 

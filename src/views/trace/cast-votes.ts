@@ -14,6 +14,12 @@ export type CastVote = { readonly decree: Decree; readonly proposal: Proposal };
 /** More than the widest screen shows. */
 export const decreesMax = 32;
 
+/** The votes on the disk of a node that starts. A killed process may have stored one without reporting it. */
+export const recoveredVotesOf = ({ input }: StepRecord): readonly CastVote[] =>
+  readDisk(input.type === 'boot' ? input.recovered : []).flatMap((event) =>
+    event.type === 'accepted' && event.decree !== null ? event : [],
+  );
+
 export class CastVotes {
   /** The highest ballot that each acceptor has promised or voted in, in the latest decrees. */
   private readonly promises = new Map<Decree, Map<NodeId, Ballot>>();

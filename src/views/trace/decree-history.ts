@@ -3,8 +3,8 @@ import { keepNewest } from '../../collections/update.js';
 import { type Decree, isSameProposal, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
-import { CastVotes, decreesMax } from './cast-votes.js';
-import { readDisk, readEffect } from './step-events.js';
+import { type CastVote, CastVotes, decreesMax, recoveredVotesOf } from './cast-votes.js';
+import { readEffect } from './step-events.js';
 
 /** A proposal and the acceptors that voted for it, in the order of their votes. */
 export type ProposalVotes = { readonly proposal: Proposal; readonly voters: readonly NodeId[] };
@@ -42,14 +42,12 @@ export class DecreeHistory {
   }
 
   fold(record: StepRecord, quorum: number): void {
-    const { node, input, effects } = record;
+    const { node, effects } = record;
     const vote = this.castVotes.voteOf(record);
     if (vote !== null) this.#vote(node, vote, quorum);
     this.castVotes.fold(record);
-    // A killed process may have stored a vote without reporting it.
-    for (const event of input.type === 'boot' ? readDisk(input.recovered) : [])
-      if (event.type === 'accepted' && event.decree !== null && this.decrees.has(event.decree))
-        this.#vote(node, event, quorum);
+    for (const stored of recoveredVotesOf(record))
+      if (!this.#isDropped(stored.decree)) this.#vote(node, stored, quorum);
     for (const effect of effects) {
       const event = readEffect(effect);
       if (event.type === 'learned') {
@@ -61,7 +59,11 @@ export class DecreeHistory {
     }
   }
 
-  #vote(node: NodeId, { decree, proposal }: { decree: Decree; proposal: Proposal }, quorum: number): void {
+  #isDropped(decree: Decree): boolean {
+    return this.decrees.size === decreesMax && [...this.decrees.keys()].every((kept) => kept > decree);
+  }
+
+  #vote(node: NodeId, { decree, proposal }: CastVote, quorum: number): void {
     const known = this.summaryOf(decree);
     const votes = withVote(known.votes, node, proposal);
     const isNew = votersAmong(votes, proposal).length >= quorum && !known.chosenValues.includes(proposal.value);

@@ -13,7 +13,7 @@ import { lacksRule } from '../cluster/lacks-rule.js';
 import { forkInto } from './fork.js';
 import { MemberLists } from './member-lists.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
-import { type CastVote, CastVotes } from './cast-votes.js';
+import { type CastVote, CastVotes, recoveredVotesOf } from './cast-votes.js';
 import { readEffect, type StepEvent } from './step-events.js';
 import { valueCharactersMax } from './slots.js';
 
@@ -127,6 +127,10 @@ export class TurningPointFold implements TurningPoints {
       const vote = this.castVotes.voteOf(record);
       this.castVotes.fold(record);
       if (vote !== null) this.#foldDecreeVote(node, vote, atMs);
+      // A decree that was dropped must not be chosen again.
+      for (const stored of recoveredVotesOf(record))
+        if (this.votes.size < trackedDecreesMax || this.votes.has(stored.decree))
+          this.#foldDecreeVote(node, stored, atMs);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
   }

@@ -5,9 +5,13 @@ import { createJudge } from '../../../src/checker/judge.js';
 import { type PropertyName, subject } from '../../../src/checker/verdict/verdict.js';
 import { decreeNumber } from '../../../src/paxos/ballot.js';
 import { bugNames } from '../../../src/paxos/bugs.js';
+import { createMachine } from '../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { allBrokenVersions, brokenVersionOf } from '../../../src/sim/gallery/broken-versions.js';
+import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
+import { DecreeHistory } from '../../../src/views/trace/decree-history.js';
+import { TurningPointFold } from '../../../src/views/trace/turning-points.js';
 import { testSeeds } from '../../seeds.js';
 import { isOfDecrees } from '../../sim/gallery/kills.js';
 import { Recount } from './recount.js';
@@ -20,7 +24,7 @@ function differencesIn(trace: readonly TraceRecord[]): readonly string[] {
   const judge = createJudge(false, Infinity);
   const certifier = new DecisionCertifier(null);
   for (const record of records) for (const reader of [recount, judge, certifier]) reader.fold(record);
-  const { violations } = judge.verdict();
+  const { violations, unknown } = judge.verdict();
   const violationsOf = (name: PropertyName) => violations.filter(({ property }) => property === name);
   const differences: string[] = [];
   const compare = (what: string, ofChecker: Iterable<unknown>, ofRecount: Iterable<unknown>): void => {
@@ -65,7 +69,12 @@ function differencesIn(trace: readonly TraceRecord[]): readonly string[] {
   }
 
   const accused = violationsOf('accept-respects-promise').flatMap(({ evidence }) => evidence[1].node ?? []);
-  compare('nodes that broke accept-respects-promise', accused.map(recount.label), recount.faultyVoters);
+  const labels = accused.map(recount.label);
+  // After a lost record, the checker only warns of a vote that was not stored.
+  const isWarnedOf = (node: string) =>
+    !labels.includes(node) && unknown.some((text) => text.includes(`alarm: ${node} `));
+  const faulty = [...recount.faultyVoters].filter((node) => !isWarnedOf(node));
+  compare('nodes that broke accept-respects-promise', labels, faulty);
   return differences;
 }
 
@@ -110,4 +119,40 @@ describe('the checker counts as the recount does', () => {
           [],
         );
   });
+});
+
+test.for([
+  [
+    'a vote is feigned, and later cast',
+    'quirk=votes-while-refusing',
+    'lie a3; propose c7 value=y to=p1; deliver c7->p1; deliver p1->a3 prepare; duplicate p0->a3 accept; ' +
+      'deliver p0->a3 accept; kill a3; restart a3; deliver p0->a3 accept; deliver p0->a2 accept',
+  ],
+  ['a restart loses a vote with its promise', '', 'lie a3; deliver all accept; kill a3; restart a3'],
+  [
+    'only a disk shows the first vote',
+    '',
+    'crash a3 after-persist accept; deliver p0->a3 accept; restart a3; deliver p0->a2 accept',
+  ],
+  [
+    'only a disk shows the last vote',
+    '',
+    'deliver p0->a2 accept; crash a3 after-persist accept; deliver p0->a3 accept; restart a3',
+  ],
+])('x is chosen for the checker and the views if %s', ([, quirk, steps]) => {
+  const cluster = `cluster proposers=2 acceptors=3 learners=1 clients=2 ${quirk}`.trim();
+  const proposing = 'propose c6 value=x to=p0; deliver c6->p0; deliver p0->a2; deliver p0->a4; deliver all promise';
+  const replay = replayScenario(`format 2; ${cluster}; ${proposing}; ${steps}`.replaceAll('; ', '\n'), createMachine);
+  if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+  const history = new DecreeHistory();
+  const turns = new TurningPointFold(Infinity);
+  for (const record of replay.trace) {
+    turns.fold(record);
+    if (record.kind === 'step') history.fold(record, 2);
+  }
+  expect({
+    differences: differencesIn(replay.trace),
+    history: history.summaryOf(decreeNumber(0)).chosenValues,
+    turns: turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? change.proposal.value : [])),
+  }).toEqual({ differences: [], history: ['x'], turns: ['x'] });
 });

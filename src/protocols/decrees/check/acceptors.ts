@@ -38,6 +38,9 @@ export type AcceptorHistory = {
   lastViolatingStep: EvidenceRecord | null;
 };
 
+/** The highest promise and vote that a disk holds for one decree. */
+type AcceptorDisk = { readonly promised: Ballot | null; readonly accepted: Proposal | null };
+
 /** The promises that a proposer received for its current ballot. */
 type ProposerHistory = {
   readonly ballot: Ballot;
@@ -247,10 +250,11 @@ export function reportFeignedVote(
   violations.addMissingEvent('accept-respects-promise', text, promisedEvidence(violations, promised), sent);
 }
 
-/** Notes that an acceptor has started without its original disk, and so without the promise that it had made. */
-export function recordLostDisk(acceptor: AcceptorHistory, boot: EvidenceRecord): void {
-  const promised = higherPromise(acceptor.promised, acceptor.highestUnreportedBallot);
+/** Notes that an acceptor has started without its original disk. Its new disk keeps only what was written since. */
+export function recordLostDisk(acceptor: AcceptorHistory, disk: AcceptorDisk, boot: EvidenceRecord): void {
+  const promised = promiseMissingFrom(disk, acceptor);
   if (promised !== null) acceptor.lostWithDisk ??= { promised, boot };
+  recordDisk(acceptor, disk, boot);
 }
 
 /** Checks that an acceptor which sends `what`, a promise or a vote, has not lost a promise with its disk. */
@@ -274,26 +278,38 @@ export function judgeRecovery(
   violations: Violations,
   history: DecreeHistory,
   node: NodeId,
-  disk: { readonly promised: Ballot | null; readonly accepted: Proposal | null },
+  disk: AcceptorDisk,
   boot: EvidenceRecord,
 ): void {
   const acceptor = acceptorHistoryOf(history, node);
-  const { promised, accepted, highestUnreportedBallot } = acceptor;
+  const { accepted } = acceptor;
   const diskEvidence = () => evidence(boot, `at the restart, the disk contained ${diskText(violations, disk)}`);
-  const known = higherPromise(promised, highestUnreportedBallot);
-  if (known !== null && (disk.promised === null || compareBallots(disk.promised, known.value) < 0)) {
+  const known = promiseMissingFrom(disk, acceptor);
+  if (known !== null) {
     const text = violations.forgottenText(node, `promised ballot ${violations.ballotText(known.value)}`);
     violations.addViolation('promise-monotone', text, promisedEvidence(violations, known, node), diskEvidence());
-  } else if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
+  }
+  if (accepted !== null && isLowerBallot(disk.accepted, accepted.value)) {
     const what = violations.proposalText(accepted.value);
     const text = violations.forgottenText(node, `accepted ${what}`);
     const first = evidence(accepted.origin, `${violations.label(node)} accepted ${what}`);
     violations.addViolation('accept-respects-promise', text, first, diskEvidence());
   }
-  const onDisk = disk.promised === null ? null : { value: disk.promised, origin: boot };
-  acceptor.promised = higherPromise(promised, onDisk);
-  if (disk.accepted !== null) raiseAcceptedProposal(acceptor, disk.accepted, boot);
+  recordDisk(acceptor, disk, boot);
   acceptor.highestUnreportedBallot = null;
+  acceptor.lostWithDisk = null; // The original disk may have been put back.
+}
+
+function promiseMissingFrom(disk: AcceptorDisk, acceptor: AcceptorHistory): ValueWithEvidence<Ballot> | null {
+  const known = higherPromise(acceptor.promised, acceptor.highestUnreportedBallot);
+  return known !== null && disk.promised !== null && compareBallots(disk.promised, known.value) >= 0 ? null : known;
+}
+
+/** A disk may hold a promise or vote whose record a killed process took with it. */
+function recordDisk(acceptor: AcceptorHistory, disk: AcceptorDisk, boot: EvidenceRecord): void {
+  const onDisk = disk.promised === null ? null : { value: disk.promised, origin: boot };
+  acceptor.promised = higherPromise(acceptor.promised, onDisk);
+  if (disk.accepted !== null) raiseAcceptedProposal(acceptor, disk.accepted, boot);
 }
 
 /**
@@ -327,10 +343,7 @@ function raiseAcceptedProposal(acceptor: AcceptorHistory, proposal: Proposal, or
 const isLowerBallot = (a: Proposal | null, b: Proposal): boolean =>
   a === null || compareBallots(a.ballot, b.ballot) < 0;
 
-function diskText(
-  violations: Violations,
-  disk: { readonly promised: Ballot | null; readonly accepted: Proposal | null },
-): string {
+function diskText(violations: Violations, disk: AcceptorDisk): string {
   const promised =
     disk.promised === null ? 'no promise' : `a promise for ballot ${violations.ballotText(disk.promised)}`;
   if (disk.accepted === null) return promised;

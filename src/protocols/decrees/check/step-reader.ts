@@ -102,11 +102,11 @@ export class DecreeStepReader {
     for (const history of this.#decreeHistories.liveHistories()) {
       history.proposers.delete(node);
       if (!this.violations.acceptors.has(node) || incarnation === 1) continue;
+      const disk = disks.get(history.decree) ?? { promised: null, accepted: null };
       if (!boot.canVote) {
-        promises.recordLostDisk(promises.acceptorHistoryOf(history, node), record);
+        promises.recordLostDisk(promises.acceptorHistoryOf(history, node), disk, record);
         continue;
       }
-      const disk = disks.get(history.decree) ?? { promised: null, accepted: null };
       promises.judgeRecovery(this.violations, history, node, disk, record);
       promises.acceptorHistoryOf(history, node).recoveredState = {
         incarnation,

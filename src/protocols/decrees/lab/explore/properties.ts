@@ -64,18 +64,15 @@ export function findingsOfRestart(
   ballotText: BallotFormatter,
 ): readonly Finding[] {
   const last = votes.at(-1);
+  const findings: Finding[] = [];
   if (isLowerBallot(disk.promised, promised)) {
-    return [
-      {
-        property: 'promise-monotone',
-        text: `restarted and forgot that it had promised ballot ${optionalBallotText(promised, ballotText)}`,
-      },
-    ];
+    const text = `restarted and forgot that it had promised ballot ${optionalBallotText(promised, ballotText)}`;
+    findings.push({ property: 'promise-monotone', text });
   }
-  if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return [];
+  if (last === undefined || !isLowerBallot(disk.accepted, last.ballot)) return findings;
   const rule = 'An acceptor must remember its votes as well as its promises';
   const text = `restarted and forgot that it had accepted ${proposalText(last, ballotText)}. ${rule}`;
-  return [{ property: 'accept-respects-promise', text }];
+  return [...findings, { property: 'accept-respects-promise', text }];
 }
 
 /** The highest ballots that a disk holds as promised and as accepted. */
