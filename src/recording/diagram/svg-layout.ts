@@ -5,6 +5,7 @@
 import { maxOf } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Diagram, Moment } from './diagram.js';
+import { boxLinesOf } from './svg-lines.js';
 
 export type SvgLayout = {
   readonly width: number;
@@ -112,7 +113,7 @@ function rowsOf({ moments, arrows }: Diagram): readonly Row[] {
 
 /** Returns the height of the tallest box in the row. */
 function rowHeightOf(row: Row, moments: readonly Moment[]): number {
-  const lines = row.momentIndexes.map((moment) => moments[moment]?.marks.length ?? 0);
+  const lines = row.momentIndexes.map((moment) => boxLinesOf(moments[moment]?.marks ?? []).length);
   return maxOf(lines, 0) * diagramSizes.boxLine;
 }
 

@@ -3,6 +3,7 @@ import { maxOf } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { Arrow, Diagram, Lifeline } from './diagram.js';
 import { lineCharactersMax, limitTextLength } from '../../views/words/printable.js';
+import { boxLinesOf, firstWords } from './svg-lines.js';
 import { element, escapeXml, textElement } from './svg-element.js';
 import { type SvgLayout, layoutOf, diagramSizes, textWidthOf } from './svg-layout.js';
 import type { Message } from '../../paxos/message.js';
@@ -44,8 +45,8 @@ export function svgOf(diagram: Diagram): string {
     ...diagram.lifelines.flatMap((lifeline) => lifelineElements(lifeline, diagram, layout, isTall)),
     ...lines,
     ...clusterNoteElements(layout),
-    ...boxElements(diagram, layout),
     ...labels,
+    ...boxElements(diagram, layout),
     ...legend.elements,
   ];
   const root = { xmlns: 'http://www.w3.org/2000/svg', width, height, viewBox: `0 0 ${width} ${Math.round(height)}` };
@@ -158,13 +159,13 @@ const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 type Point = { readonly x: number; readonly y: number };
 type Line = { readonly start: Point; readonly end: Point };
 
-const labelCharactersMax = 34;
+const labelCharactersMax = 38;
 /** Arrows arrive this many pixels above the middle of a box, and leave this many pixels below the middle. */
 const arrowEndOffset = 3;
 /** An arrow that does not arrive ends this far before its receiver: nearer to it than to any other node. */
 const unfinishedArrowGaps = { delivered: 0, unseen: 84, lost: 44, refused: 44, 'no receiver': 44 } as const;
 
-/** Draws all arrows. Lines and labels are separate, so that the labels can be drawn on top. */
+/** Draws all arrows. Lines and labels are separate, so that the labels can be drawn on top of all lines. */
 function arrowElements(diagram: Diagram, layout: SvgLayout): { lines: readonly string[]; labels: readonly string[] } {
   const lines = diagram.arrows.map((arrow) =>
     arrowLineElement(arrow, arrowLineOf(arrow, diagram, layout), diagram.wording),
@@ -259,7 +260,7 @@ function arrowLabelElement(arrow: Arrow, { start, end }: Line, wording: Wording)
       'text-anchor': isAnchoredLeft ? 'start' : 'end',
       transform: `translate(${place.x.toFixed(1)} ${place.y.toFixed(1)}) rotate(${degrees.toFixed(1)})`,
     },
-    limitTextLength(arrowLabelText(message, wording), labelCharactersMax) + note,
+    firstWords(arrowLabelText(message, wording), labelCharactersMax) + note,
   );
 }
 
@@ -299,8 +300,7 @@ const legendArrow = (x: number, y: number, end: Arrow['deliveryOutcome']): strin
 
 // The code below draws the boxes on the lifelines.
 
-const boxCharactersMax = 22;
-/** A box may show several marks, one per line. It takes the colour of the mark whose type comes first in this list. */
+/** A box may show several marks. It takes the colour of the mark whose type comes first in this list. */
 const markTypesByImportance: readonly MarkType[] = [
   'crash',
   'decide',
@@ -327,14 +327,15 @@ function boxElements({ moments, arrows }: Diagram, layout: SvgLayout): readonly 
 
 function boxElement(marks: readonly Mark[], x: number, y: number): string {
   const width = boxWidth(marks);
-  const height = marks.length * diagramSizes.boxLine + 3;
+  const texts = boxLinesOf(marks);
+  const height = texts.length * diagramSizes.boxLine + 3;
   const { fill, stroke } = boxColoursOf(marks);
   const isCrash = marks.some(({ type }) => type === 'crash');
   const shape = { x: x - width / 2, y: y - height / 2, width, height, rx: isCrash ? 0 : 5, fill, stroke };
-  const lines = marks.map(({ text }, index) =>
+  const lines = texts.map((text, index) =>
     textElement(
       { class: 'mark', x, y: y - height / 2 + (index + 1) * diagramSizes.boxLine - 3, 'text-anchor': 'middle' },
-      limitTextLength(text, boxCharactersMax),
+      text,
     ),
   );
   const title = element(
@@ -349,8 +350,7 @@ export const boxColoursOf = (marks: readonly Mark[]): BoxColours =>
   boxColours[markTypesByImportance.find((type) => hasMark(marks, type)) ?? marks[0]?.type ?? 'lead'];
 
 function boxWidth(marks: readonly Mark[]): number {
-  const widths = marks.map(({ text }) => textWidthOf(limitTextLength(text, boxCharactersMax)));
-  return maxOf(widths) + 2 * diagramSizes.box;
+  return maxOf(boxLinesOf(marks).map(textWidthOf)) + 2 * diagramSizes.box;
 }
 
 // The phases have the same colours as on the web page. Every shape is also labelled, so the diagram stays readable when
