@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Replica 0 fails before it proposes
-teaches: The first leader dies after phase 1, before it proposes anything. The clients send their messages to the next leader.
+title: Replica 0 fails before it sends a proposal
+teaches: The first leader dies after phase 1, before it sends any proposal. The clients send their messages to the next leader.
 lesson: 15
 f: 2
 log: { app: chat }

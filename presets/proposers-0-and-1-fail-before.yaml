@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schemas/preset.schema.json
-title: Replicas 0 and 1 fail before they propose
+title: Replicas 0 and 1 fail before they send a proposal
 teaches: The leader dies, and a second replica dies during the next election. The other three replicas are still a quorum.
 lesson: 16
 f: 2
