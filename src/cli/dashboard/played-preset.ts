@@ -86,7 +86,7 @@ export async function savePlayedPreset(
   for (const entry of entries) document.addIn(['faults'], document.createNode(entry, { flow: true }));
   const faults = document.get('faults');
   if (isSeq(faults)) faults.flow = false;
-  const title = String(document.get('title'));
+  const { title } = loaded.preset;
   document.set('title', title.endsWith(playedTitleSuffix) ? title : `${title}${playedTitleSuffix}`);
   // At another pace, the entries would meet other messages.
   document.set('pace', pace);

@@ -27,7 +27,7 @@ export function createTraceHash(): TraceHash {
   };
 }
 
-/** Removes the build id (`core`), the preset's folder and captions, and printed lines: none makes it another run. */
+/** Removes the build id (`core`), the preset's folder, captions and replaced title, and printed lines: none makes it another run. */
 function withoutCircumstances(record: TraceRecord): TraceRecord {
   if (record.kind === 'step') {
     const effects = withoutPrints(record.effects);
@@ -35,7 +35,11 @@ function withoutCircumstances(record: TraceRecord): TraceRecord {
   }
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;
-  return { ...rest, preset: { ...withoutNarration(rest.preset), name: rest.preset.name.replace(/^.*[\\/]/s, '') } };
+  const { writtenTitle, ...preset } = withoutNarration(rest.preset);
+  return {
+    ...rest,
+    preset: { ...preset, title: writtenTitle ?? preset.title, name: preset.name.replace(/^.*[\\/]/s, '') },
+  };
 }
 
 class TwoLaneHash {

@@ -134,7 +134,7 @@ test.each<Partial<RunOptions>>([{}, { set: ['nodes.learners=4', 'loss=50%'], pac
     const wideHeader = (presetArguments: readonly string[]): string =>
       headerRows({ ...store.state, columns: 200, presetArguments }, store.facts, 2).join();
     expect(wideHeader(store.state.presetArguments)).not.toContain('three acceptors');
-    expect(wideHeader([])).toContain('three acceptors');
+    expect(wideHeader([])).toContain('A resized run of 11 nodes');
   },
 );
 
