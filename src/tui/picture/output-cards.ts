@@ -5,7 +5,7 @@ import type { NodeView } from '../../views/trace/node-view.js';
 import type { RunFacts } from '../state/facts.js';
 import { formatCount, formatThousands } from '../../views/words/words.js';
 import { learnerLag } from '../../views/cluster/node-cells.js';
-import { learnerOutputChecks } from '../../views/cluster/course-checks.js';
+import { learnerOutputChecks, liveLearners } from '../../views/cluster/course-checks.js';
 import { textOfBytes } from '../../paxos/encoding/value-bytes.js';
 
 type Content = (node: NodeView, facts: RunFacts) => CardContent;
@@ -79,9 +79,12 @@ export function checkCaptions({ cluster }: RunFacts): readonly (readonly Span[])
   const checks = learnerOutputChecks(cluster);
   if (checks.length === 0) return [[span("the learners' output is unknown; --set trace=steps records it", 'dim')]];
   const marks = { OK: span('✓ ', 'good'), Failed: span('✕ ', 'bad') };
-  const spans = checks.flatMap(({ name, state }) =>
-    state === 'open' ? [span(`${name}: not yet  `, 'dim')] : [marks[state], span(`${name}  `, marks[state].look)],
-  );
+  const isLearnerDown = liveLearners(cluster).length < (cluster.preset?.configuration.learners.length ?? 0);
+  const spans = checks.flatMap(({ name, state }) => {
+    if (state === 'open') return [span(`${name}: not yet  `, 'dim')];
+    const text = name === 'all learned' && state === 'OK' && isLearnerDown ? 'running learners have all' : name;
+    return [marks[state], span(`${text}  `, marks[state].look)];
+  });
   return [[span('Checks  ', 'dim'), ...spans], spans];
 }
 

@@ -79,6 +79,12 @@ test('a broadcast says "all learned: not yet" until its learners have all values
   expect(caption()).toContain('✓ all learned');
 });
 
+test('a broadcast with a dead learner speaks only of the running ones', async () => {
+  const overrides = ['values=2', 'faults=[{at: 0s, kill: l2}]'];
+  const [caption = []] = checkCaptions(factsOf(feedOf(await recordsOf('multicast', { untilMs: 60_000, overrides }))));
+  expect(caption.map(({ text }) => text).join('')).toMatch(/✓ running learners have all +$/);
+});
+
 test('a meter says how many answers are missing', async () => {
   const requests = [1, 2].map((node) => [1_500, { type: 'kill', node: nodeId(node) }] as const);
   const facts = factsOf(feedOf(await recordsOf('run3', { untilMs: 3_000, requests })));
