@@ -1,4 +1,5 @@
 /** Finds out why the current decree is not decided. */
+import { isSameProposal } from '../../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../../paxos/configuration.js';
 import type { Role } from '../../../paxos/layout.js';
 import { majorityQuorums, type QuorumSizes } from '../../../paxos/quorum.js';
@@ -82,7 +83,11 @@ function missingRole(view: ClusterView): Obstacle | null {
   }
   const proposers = nodesWithRole(view, 'proposer');
   if (proposers.every((node) => unavailableReason(node, true) !== null)) {
-    return { kind: 'no-proposer', unavailable: unavailableNodes(proposers, true) };
+    // A learner needs no proposer if it can ask a quorum that holds one vote.
+    const votes = acceptors.flatMap((node) => (silent.includes(node) ? [] : (node.acceptedProposal ?? [])));
+    const isLearnable = votes.some((vote) => votes.filter((each) => isSameProposal(each, vote)).length >= phase2);
+    const learner = isLearnable ? missingLearner(view, null) : null;
+    return learner ?? { kind: 'no-proposer', unavailable: unavailableNodes(proposers, true) };
   }
   // A running client can get the decision directly from the proposers, without a learner. So unavailable learners block
   // nothing while a client is available.

@@ -128,6 +128,16 @@ describe('why nothing is decided', () => {
     expect(stuck(busy().exits(l5))).toBeNull(); // The client can still learn from the proposers.
   });
 
+  test('if a quorum holds one vote, a learner is missing, and no proposer', () => {
+    const script = busy().exits(p0).exits(p1).exits(l5);
+    const vote = persist({ type: 'accepted', decree, proposal: proposal('1.0', 'x') });
+    script.acts(a2, vote);
+    expect(stuck(script)).toBe('no proposer can propose: p0 and p1 are down');
+    script.acts(a3, vote);
+    expect(stuck(script)).toBe('no learner can learn the decision: l5 is down');
+    expect(stuck(script.exits(a3))).toBe('no proposer can propose: p0 and p1 are down');
+  });
+
   test('all messages are lost', () => {
     expect(stuck(loses(busy(), null))).toBe('all messages are lost (loss 100 %)');
   });
