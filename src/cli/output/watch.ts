@@ -104,7 +104,7 @@ export function watchSession(
       checks: expectation.checks(),
     };
   };
-  /** A violation stops a live run early. The log shows the steps that the nodes took until they ended, so these count. */
+  /** A violation stops a live run early. The log shows the steps until the nodes end, so these count too. */
   const resultOfStopped = (atShutdown: RunResult): RunResult => {
     if (atShutdown.expectation.state !== 'open' || judge.verdict().state !== 'violated') return atShutdown;
     const state = expectation.state(0);
@@ -130,8 +130,8 @@ export function watchSession(
       // The recording is truncated, so a missed deadline is not a failure. Passing time 0 makes the expectation ignore
       // its deadline.
       const inTime = expectation.state(0);
-      // The shutdown interrupts requests, so `last` may look unfinished even though the run succeeded. Prefer `beforeEnd`, the
-      // result from before the shutdown, if it was a success and nothing has failed since.
+      // The shutdown interrupts requests, so `last` may look unfinished though the run succeeded. Prefer `beforeEnd`,
+      // the result from before the shutdown, if it was a success and nothing has failed since.
       const best = inTime.state !== 'failed' && beforeEnd?.expectation.state === 'held' ? beforeEnd : last;
       return { ...best, expectation: expectationOfTruncatedRun(best.expectation, inTime) };
     },

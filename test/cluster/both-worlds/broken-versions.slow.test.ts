@@ -48,7 +48,7 @@ const cases: Record<string, Case> = {
     violated: () => ['safe-at'],
   },
   'a log': log,
-  // p1 crashes after its first accept. Restarted, it proposes c2's value over the vote of a1, and a1 votes for that too.
+  // p1 crashes after one accept. Restarted, it proposes c2's value over the vote of a1, and a1 votes for that too.
   'a broadcast': {
     quirk: 'proposes-over-reports',
     cluster:
