@@ -210,8 +210,7 @@ export class Recount {
     if (effect.type === 'propose') this.proposals.push(this.#deed(record, effect.decree, effect.proposal));
     if (effect.type === 'decide' || effect.type === 'chosen')
       this.decisions.push(this.#deed(record, effect.decree, effect.proposal));
-    if (effect.type === 'configured')
-      this.#configurations.set(JSON.stringify(effect.configuration), effect.configuration);
+    if (effect.type === 'configured') this.#addConfiguration(effect.configuration);
     if (effect.type === 'send') this.#foldSent(effect.message, record);
   }
 
@@ -300,6 +299,12 @@ export class Recount {
         each.rank > rank &&
         (this.layout.log === undefined ? each.slot === slot : each.disk === disk),
     );
+  }
+
+  /** If a log has two lists with one number, the first names its members. */
+  #addConfiguration(configuration: MemberConfiguration): void {
+    const key = JSON.stringify(this.layout.multicast === undefined ? configuration.number : configuration);
+    if (!this.#configurations.has(key)) this.#configurations.set(key, configuration);
   }
 
   #addProposal(proposal: Deed): void {
