@@ -24,7 +24,7 @@ const lectures = shippedLectureNames(installation);
 const wordsByStep: { readonly [lecture: string]: { readonly [step: number]: RegExp } } = {
   duel: { 1: /request left.*request right/s, 3: />prepare 1.p1/, 4: />rejected 1.p0/ },
   disk: {
-    3: /a3<.*?class="state"[^>]*>no promise<.*finds nothing on its disk/s,
+    3: /a3<.*?class="state"[^>]*>no promise<.*forgot that it promised ballot 1.p1/s,
     5: /VIOLATED agreement/,
     7: /finds on its disk its promise for ballot 1.p1/,
     8: />accept 1.p0.*>rejected 1.p0/s,
