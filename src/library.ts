@@ -14,11 +14,12 @@ if (refusal !== null) throw new Error(refusal);
 
 const packageFolder = fileURLToPath(new URL('..', import.meta.url));
 const presetsFolder = fileURLToPath(new URL('../presets', import.meta.url));
+const copyPath = fileURLToPath(new URL('../dist/protocol-copy.cjs', import.meta.url));
 
 const connect: typeof Library.connect = (options = {}) => connectClient(options, presetsFolder);
 const simulate: typeof Library.simulate = (options: unknown) =>
   // Only the caller's types know the classes of the user's nodes.
-  simulatePreset(options as Library.SimulateOptions, presetsFolder) as Library.Run<never>;
+  simulatePreset(options as Library.SimulateOptions, presetsFolder, copyPath) as Library.Run<never>;
 const startCluster: typeof Library.startCluster = (options = {}) => startOwnedCluster(options, packageFolder);
 
 export { connect, PaxosError, simulate, startCluster };

@@ -7,6 +7,7 @@ import { createLivePacking } from '../tui/live-packing.js';
 /** `codeUrl` is the URL of a file directly in src or in dist. */
 export function installationAt(codeUrl: string): Installation {
   const files = shippedFilesAt(codeUrl);
+  let protocolsOpened = 0;
   const computer: Computer = {
     async startCluster({ preset, userProtocol }, options) {
       const { startCluster } = await import('../cluster/live-session.js');
@@ -22,9 +23,9 @@ export function installationAt(codeUrl: string): Installation {
     },
     attachSession: async (url) => (await import('../cluster/attached-session.js')).attachSession(url),
     openRecording: async (file) => (await import('../recording/open.js')).openRecording(file),
-    async openProtocolFile({ name, path, overrides, seed, steps }) {
+    async openProtocolFile(file) {
       const { openProtocolFile } = await import('../protocols/own/commands/protocol-file.js');
-      return openProtocolFile(name, path, overrides, seed, steps);
+      return openProtocolFile(file, protocolsOpened++ === 0, files.copyPath);
     },
     async runHeadless(name, options) {
       if (options.sim === true || options.steps !== undefined)

@@ -33,7 +33,7 @@ export function placeOfStack(stack: string): string | null {
 
 /** Returns the last part of a path or of a file's URL. */
 export function fileNameOf(pathOrUrl: string): string {
-  const name = pathOrUrl.replace(/\?load=\d+$/, '').replace(/^.*[/\\]/, '');
+  const name = pathOrUrl.replace(/^.*[/\\]/, '');
   return pathOrUrl.includes('file://') ? decodeURIComponent(name.replace(/%(?![\da-f]{2})/gi, '%25')) : name;
 }
 

@@ -180,6 +180,11 @@ function rejectionOf(promise: object): string | null {
 /** Returns a sentence for each promise that was rejected only after its call had ended. */
 export const takeLateRejections = (): readonly string[] => lateRejections.splice(0);
 
+/** Takes over those of another thread. */
+export const addLateRejections = (sentences: readonly string[]): void => {
+  for (const sentence of sentences) lateRejections.push(sentence);
+};
+
 /** Calls `then` once the promises that escaped have gone as far as they can; at once if nothing has escaped. */
 export function afterEscapedWork(then: (lateRejections: readonly string[]) => void): void {
   if (hasEscaped) setImmediate(() => then(takeLateRejections()));

@@ -48,7 +48,7 @@ function warn(...parts: readonly unknown[]): void {
     Error.captureStackTrace(error, warn);
     throw error;
   }
-  userConsole?.error(...parts);
+  userConsole?.error(format(...parts));
 }
 
 function write(chunk: string | Uint8Array): boolean {

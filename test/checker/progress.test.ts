@@ -4,12 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
-import { simulatePreset } from '../../src/library/simulate.js';
+import { simulate } from '../../src/library.js';
 import { nodeId } from '../../src/paxos/ballot.js';
 import { toCurrentRecord } from '../../src/schema/released-names.js';
 import { FreezeMeter } from '../../src/system/freeze-meter.js';
 import { runHere } from '../cli/run-here.js';
-import { presetsFolder } from '../sim/judged.js';
 import { recordsOf } from '../tui/picture/runs.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-progress-'));
@@ -181,7 +180,7 @@ ${more}`;
     ['run', 'holds'],
     ['multicast-1-acceptor', 'blocked'],
   ])('the library says of %s that progress %s, and that nothing is violated', (name, state) => {
-    const { verdict } = simulatePreset({ preset: name }, presetsFolder);
+    const { verdict } = simulate({ preset: name });
     expect(verdict).toMatchObject({ holds: true, progress: { state } });
   });
 });
@@ -337,7 +336,7 @@ describe("a user's protocol", () => {
       export const goal = ([asker]) => asker.answers >= 20;`,
     );
     const faults = [{ at: '0s', do: 'burst 5%' }];
-    const stateOf = (seed: number) => simulatePreset({ protocol: file, faults, seed }, presetsFolder).verdict.progress;
+    const stateOf = (seed: number) => simulate({ protocol: file, faults, seed }).verdict.progress;
     const states = new Set(Array.from({ length: 40 }, (_, seed) => stateOf(seed + 1).state));
     expect([...states].sort()).toEqual(['blocked', 'holds']);
   });

@@ -9,7 +9,7 @@ import type { CheckReport } from '../../src/cli/output/check-report.js';
 import { exitCodeOf } from '../../src/cli/output/verdict-lines.js';
 import { watchSession } from '../../src/cli/output/watch.js';
 import { checkRecording } from '../../src/cli/recordings/check.js';
-import { simulatePreset } from '../../src/library/simulate.js';
+import { simulate } from '../../src/library.js';
 import { runStoryOf } from '../../src/page/run-story.js';
 import { type BugName, isLogBug } from '../../src/paxos/bugs.js';
 import { createMachine } from '../../src/protocols/machines.js';
@@ -21,7 +21,7 @@ import { allBrokenVersions, withBugs } from '../../src/sim/gallery/broken-versio
 import { type RunMode, runPreset, seedRunners } from '../../src/sim/seeds/run-seed.js';
 import { runSeed } from '../../src/sim/seeds/seeds.js';
 import { feedOptionsByKind, RecordFeed } from '../../src/timeline/feed.js';
-import { presetChanged, presetNamed, presetsFolder } from '../sim/judged.js';
+import { presetChanged, presetNamed } from '../sim/judged.js';
 import { isLong, testSeeds } from '../seeds.js';
 import { isBroadcastBug } from '../sim/gallery/exhibit-preset.js';
 
@@ -138,7 +138,7 @@ test.each([
   [{ preset: 'duel' }, true],
   [{ preset: { nodes: { replicas: 3 }, trace: 'counters' } }, false],
 ])('the library agrees on %j', async (wanted, holds) => {
-  const run = simulatePreset(wanted, presetsFolder);
+  const run = simulate(wanted);
   run.save(file);
   expect([run.verdict.holds, (await checkFile()).state === 'holds']).toEqual([holds, holds]);
 });

@@ -4,9 +4,7 @@
  */
 import { vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.js';
-import { installationAt } from '../../src/cli/on-computer.js';
-
-const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
+import { installation } from '../source-installation.js';
 
 /** Calls must not overlap, since each one captures all output of this process. */
 export async function runHere(...words: readonly string[]) {

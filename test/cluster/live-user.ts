@@ -2,14 +2,12 @@
 import { expect, onTestFinished } from 'vitest';
 import { loadRun } from '../../src/cli/basics/load-run.js';
 import type { RunToStart } from '../../src/cli/basics/run-to-start.js';
-import { installationAt } from '../../src/cli/on-computer.js';
+import { installation } from '../source-installation.js';
 import { startCluster } from '../../src/cluster/live-session.js';
 import { guardPath } from './bundle.js';
 import { realWorker } from './clusters.js';
 import { userOf } from './pause-cases.js';
 import { observe } from './observer.js';
-
-const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 
 export async function load(name: string, ...overrides: readonly string[]) {
   const loaded = await loadRun(name, { overrides: ['pace=full', ...overrides], isNamed: true }, installation);

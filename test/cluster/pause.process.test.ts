@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { attachSession } from '../../src/cluster/attached-session.js';
-import { installationAt } from '../../src/cli/on-computer.js';
+import { installation } from '../source-installation.js';
 import { loadRun } from '../../src/cli/basics/load-run.js';
 import { type LiveUserProtocol, startCluster } from '../../src/cluster/live-session.js';
 import { nodeId } from '../../src/paxos/ballot.js';
@@ -84,7 +84,6 @@ test("the clock of a user's protocol stands still in a pause, and its own types 
        message: (from, { type }) => (type === 'ping' ? [{ send: { type: 'pong' }, to: from }] : [{ decide: 1 }]),
      });`,
   );
-  const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
   const loaded = await loadRun(file, { overrides: ['pace=full'], isNamed: true }, installation);
   if (!loaded.ok) expect.fail(loaded.reason);
   const user = userOf(await open(loaded.preset, true, loaded.userProtocol));

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createJudge } from '../../src/checker/judge.js';
 import { loadRun } from '../../src/cli/basics/load-run.js';
-import { installationAt } from '../../src/cli/on-computer.js';
+import { installation } from '../source-installation.js';
 import { ignoreWriteErrors } from '../../src/cluster/hub/hub.js';
 import { inboxBounds } from '../../src/cluster/hub/inbox.js';
 import { type ClusterOptions, startCluster } from '../../src/cluster/live-session.js';
@@ -21,7 +21,6 @@ import { realWorker } from './clusters.js';
 import { fillListener } from './full-listener.js';
 import { observe } from './observer.js';
 
-const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 const node = nodeId(1);
 
 async function startUnread(name: string, overrides: readonly string[], options: Partial<ClusterOptions> = {}) {

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { createExpectation } from '../../src/checker/expectation.js';
 import { createJudge } from '../../src/checker/judge.js';
 import type { Verdict } from '../../src/checker/verdict/verdict.js';
-import { installationAt } from '../../src/cli/on-computer.js';
+import { installation } from '../source-installation.js';
 import { loadRun } from '../../src/cli/basics/load-run.js';
 import { createRunSaver } from '../../src/cli/dashboard/run-saver.js';
 import { type Random, seededRandom } from '../../src/faults/random.js';
@@ -16,7 +16,7 @@ import { type FaultRule, type FaultSettings, noFault, type RuleMessageType } fro
 import type { NodeId } from '../../src/paxos/ballot.js';
 import { createMachine } from '../../src/protocols/machines.js';
 import { type LoadedProtocol, loadProtocol } from '../../src/protocols/own/commands/load-protocol.js';
-import { protocolRunOf } from '../../src/protocols/own/commands/protocol-file.js';
+import { protocolRunOf } from '../../src/protocols/own/commands/protocol-run.js';
 import type { RunUserCode } from '../../src/protocols/own/core/guarded-machine.js';
 import { readRecording } from '../../src/recording/read.js';
 import type { Preset } from '../../src/schema/preset.js';
@@ -29,8 +29,6 @@ import { readFirstRecords } from '../../src/tui/run-saver.js';
 import { ruleMessageTypeOf } from '../../src/views/words/json-words.js';
 import { createHandClock } from './hand-clock.js';
 import { LeftWork } from './left-work.js';
-
-const installation = installationAt(new URL('../../src/main.tsx', import.meta.url).href);
 
 export const targets = [
   ...['run', 'run2', 'run3', 'replicas', 'multicast'],

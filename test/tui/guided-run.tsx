@@ -1,14 +1,11 @@
 /** Opens a lecture, a scenario or a broken version as the dashboard does, in a real store, and draws its screen. */
-import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import { installationAt } from '../../src/cli/on-computer.js';
 import type { TraceRecord } from '../../src/schema/trace.js';
 import type { OpenTargetResult } from '../../src/tui/commands/content.js';
 import { Store } from '../../src/tui/store.js';
 import { feedOf, framedScreenOf, stateAt } from './scene.js';
 
-export const installation = installationAt(pathToFileURL(path.resolve('src/main.tsx')).href);
+export { installation } from '../source-installation.js';
 
 /** The caller closes `store`. */
 export function showRecords(records: readonly TraceRecord[], columns: number, rows: number) {

@@ -51,7 +51,7 @@ async function openSteps(first: string, options: Partial<RunOptions>) {
     records: (): readonly TraceRecord[] => [
       ...store.facts.events.recordsUntil(store.state.atEvent ?? store.facts.events.total),
     ],
-    /** Vitest cannot load a file anew, so the edited one gets another name. Returns that name. */
+    /** This process cannot load a file anew, so the edited one gets another name. Returns that name. */
     async editAndReload(text: string, ...keys: readonly string[]): Promise<string> {
       name = join(mkdtempSync(join(folder, 'edit-')), 'lock.mjs');
       writeFileSync(name, text);

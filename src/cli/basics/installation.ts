@@ -41,7 +41,8 @@ export type Computer = {
   guardTerminal(): Promise<OrphanGuard>;
 };
 
-type ProtocolFileToOpen = {
+/** `name` is what the user typed, and `path` is where the file lies. `steps` is the path of a recording. */
+export type ProtocolFileToOpen = {
   readonly name: string;
   readonly path: string;
   readonly overrides: readonly string[];
@@ -66,6 +67,8 @@ export type ShippedFiles = PresetsLocation & {
   /** Scripts that start each Paxos role for the university assignment in docs/multicast.md. */
   readonly courseFolder: string;
   readonly workerPath: string;
+  /** The program of a thread with a fresh copy of a protocol file. */
+  readonly copyPath: string;
   /** The program that relays multicast datagrams between the processes of a student's Paxos implementation. */
   readonly relayPath: string;
   readonly guardPath: string;
@@ -88,6 +91,7 @@ export function shippedFilesAt(codeUrl: string): ShippedFiles {
     examplesFolder: pathOf('../examples'),
     courseFolder: pathOf('../course'),
     workerPath: pathOf('./worker.cjs'),
+    copyPath: pathOf('./protocol-copy.cjs'),
     relayPath: pathOf('./relay.cjs'),
     guardPath: pathOf('./guard.sh'),
     pagePath: pathOf('./page.html'),

@@ -5,7 +5,7 @@
 import type { RuleMessageType } from '../../faults/settings.js';
 import { loadRun, unnamedProgramText } from '../basics/load-run.js';
 import { presetWarningOf } from '../../preset/kind.js';
-import type { RunToStart } from '../basics/run-to-start.js';
+import type { LoadedRun, RunToStart } from '../basics/run-to-start.js';
 import { drawSeed } from '../../system/seed.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
 import type { OpenRunResult, OpenTargetResult } from '../../tui/commands/content.js';
@@ -44,14 +44,16 @@ export type DashboardTargetOpener = {
  * Creates the object that opens the entries of the home screen.
  *
  * `named` is the preset given on the command line. Options such as --set apply only to that preset. If no preset was
- * given, they apply to all presets.
+ * given, they apply to all presets. `firstRun` is the first preset to be opened, if that is loaded already.
  */
 export function createTargetOpener(
   named: string | null,
   options: RunOptions,
   installation: Installation,
   onRunStarted: (session: Session) => void = () => {},
+  firstRun: LoadedRun | null = null,
 ): DashboardTargetOpener {
+  let unopened = firstRun;
   const { computer } = installation;
   const keptPaths: string[] = [];
   const recordings: KeptRecording[] = [];
@@ -73,11 +75,10 @@ export function createTargetOpener(
     const steps = name === named ? optionsFor(to).steps : undefined;
     const fileWarnings: string[] = [];
     const warn = (sentences: string): void => void fileWarnings.push(sentences.replaceAll('\n', '; '));
-    const loaded = await loadRun(
-      name,
-      { overrides: typedFor(to), isNamed: name === named, steps, warn, ...seed },
-      installation,
-    );
+    const loaded =
+      unopened ??
+      (await loadRun(name, { overrides: typedFor(to), isNamed: name === named, steps, warn, ...seed }, installation));
+    unopened = null;
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
     // The workers load the state machine from where it was when the program began.
     const app = !isSimulated && loaded.preset.configuration.log?.app === 'custom' ? customApp()?.file : null;

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { listPresets } from '../../preset/list.js';
 import { presetForMissingScript } from '../../preset/load.js';
 import { loadRun } from '../basics/load-run.js';
+import type { LoadedRun } from '../basics/run-to-start.js';
 import type { Playground } from '../../schema/playground.js';
 import type { Session } from '../../schema/session.js';
 import type { HomeTarget } from '../../tui/state/menu.js';
@@ -12,7 +13,7 @@ import { isAsciiWanted, isColourWanted } from '../basics/output-mode.js';
 import { loadAllEntries, builtInEntries } from './home-entries.js';
 import type { Installation } from '../basics/installation.js';
 import { createTargetOpener } from './dashboard-targets.js';
-import { overridesOf, type RunOptions } from '../basics/run-options.js';
+import { defaultSeed, isProtocolFile, overridesOf, type RunOptions } from '../basics/run-options.js';
 import { printNotice, exitWithUsageError } from '../basics/say.js';
 import { mainPresets } from '../basics/main-presets.js';
 import { sketchPresets } from './preset-sketches.js';
@@ -29,16 +30,18 @@ export async function openDashboard(
   installation: Installation,
 ): Promise<number> {
   if (nameOrPath === null) return showHome('', options, installation);
+  const seed = options.sim === true ? { seed: defaultSeed } : {};
   const loaded = await loadRun(
     nameOrPath,
-    { overrides: overridesOf(options), isNamed: true, steps: options.steps, warn: printNotice },
+    { overrides: overridesOf(options), isNamed: true, steps: options.steps, warn: printNotice, ...seed },
     installation,
   );
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const to = { type: 'preset', name: presetForMissingScript(nameOrPath), isSimulated: options.sim === true } as const;
   const way = { isSimulated: to.isSimulated, hasDashboard: true };
   for (const warning of await loadSettingWarnings(loaded.preset, options.set, way)) printNotice(warning);
-  return startDashboard({ to }, to.name, options, installation);
+  // To open a protocol file again would take a fresh copy.
+  return startDashboard({ to }, to.name, options, installation, isProtocolFile(to.name) ? loaded : null);
 }
 
 /** Opens the home screen. Its list shows the entries that match `search`. */
@@ -83,6 +86,7 @@ async function startDashboard(
   named: string | null,
   options: RunOptions,
   installation: Installation,
+  firstRun: LoadedRun | null = null,
 ): Promise<number> {
   const guard = await installation.computer?.guardTerminal();
   const [{ showDashboard }, presets] = await Promise.all([
@@ -92,9 +96,10 @@ async function startDashboard(
   // The first screen of the home shows only the main presets. The other sketches come with the other entries.
   const sketches = await sketchPresets('search' in initialContent ? mainPresets : [], installation);
   let idle = 'session' in initialContent && initialContent.isOwned ? watchFaults(initialContent.session) : null;
-  const targets = createTargetOpener(named, options, installation, (session) => {
+  const onRunStarted = (session: Session): void => {
     idle = watchFaults(session);
-  });
+  };
+  const targets = createTargetOpener(named, options, installation, onRunStarted, firstRun);
   const homeEntries = builtInEntries(presets, sketches);
   // The program loads its parts when they are needed, which fails once its own folder has been renamed.
   const isMoved = (): boolean => installation.computer !== null && !existsSync(path.dirname(installation.workerPath));

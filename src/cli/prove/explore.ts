@@ -53,7 +53,7 @@ export async function runExploreCommand(
   const given = givenBoundsOf(typed);
   if (typeof given === 'string') return exitWithUsageError(given);
   const { exploreProtocolFile } = await import('../../protocols/own/commands/explore.js');
-  return exploreProtocolFile(protocolPathOf(file, installation), { ...typed, given });
+  return exploreProtocolFile(protocolPathOf(file, installation), { ...typed, given }, installation.copyPath);
 }
 
 async function explorePaxos(options: ExploreOptions & { readonly json: true | undefined }): Promise<number> {

@@ -59,7 +59,8 @@ export async function runSimCommand(
     return exitWithUsageError(`give a preset, such as run2; run "${ownCommand} presets" for a list`);
   const problem = stepsProblem(nameOrPath, options) ?? optionsProblem(options, isProtocolFile(nameOrPath));
   if (problem !== null) return exitWithUsageError(problem);
-  if (isProtocolFile(nameOrPath)) return simulateProtocolFile(protocolPathOf(nameOrPath, installation), options);
+  if (isProtocolFile(nameOrPath))
+    return simulateProtocolFile(protocolPathOf(nameOrPath, installation), options, installation.copyPath);
   const loaded = await loadSimulatedPreset(nameOrPath, options, installation);
   if (!loaded.ok) return exitWithUsageError(loaded.reason);
   const quirks = parseBugNames(options.quirk ?? []);

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { exampleProtocols } from '../../../src/cli/basics/example-protocols.js';
-import { installationAt } from '../../../src/cli/on-computer.js';
+import { installation } from '../../source-installation.js';
 import { loadRun } from '../../../src/cli/basics/load-run.js';
 import { readProtocol } from '../../../src/protocols/own/core/read-protocol.js';
 import { requireUserModule } from '../../../src/system/user-module.js';
@@ -13,7 +13,6 @@ import { createMachine } from '../../../src/protocols/machines.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createSimulatedSession } from '../../../src/sim/simulated-session.js';
 
-const installation = installationAt(new URL('../../../src/main.tsx', import.meta.url).href);
 const fromHome = { overrides: [], isNamed: false };
 
 test('the home screen lists every example, with the nodes that it has', async () => {

@@ -1,18 +1,27 @@
 /** The random search before an exploration. It has the runs of `sim --seeds`, but looks for safety violations only. */
+import type { Verdict } from '../../../../checker/verdict/verdict.js';
 import type { ProtocolRunMode } from '../../../../sim/seeds/run-seed.js';
 import { noFaults } from '../protocol-faults.js';
 import type { ProtocolSetup } from '../run-protocol.js';
 import { isFailure, runInMode, searchModes } from '../search.js';
-import type { ReplayedFind } from './replay-find.js';
 
 export const randomSeedsMax = 1_000;
+
+export type RunOutline = { readonly verdict: Verdict; readonly isFailed: boolean };
+
+export function outlineOfRun(setup: ProtocolSetup, mode: ProtocolRunMode): RunOutline {
+  const run = runInMode(setup, mode, noFaults);
+  return { verdict: run.verdict, isFailed: isUnsafe(run.verdict) || isFailure(setup, mode, run) };
+}
+
+const isUnsafe = ({ violations }: Verdict): boolean => (violations[0]?.property ?? 'progress') !== 'progress';
 
 export class RandomSearch {
   /** The first run that stalled or could not be judged. */
   otherFailure: { readonly seed: number; readonly mode: ProtocolRunMode } | null = null;
   #runs = 0;
 
-  constructor(private readonly setup: ProtocolSetup) {}
+  constructor(private readonly run: (seed: number, mode: ProtocolRunMode) => RunOutline) {}
 
   /** The number of seeds whose runs are all done. */
   get seeds(): number {
@@ -20,14 +29,12 @@ export class RandomSearch {
   }
 
   /** Does one run, and returns it if it violates safety. */
-  advance(): (ReplayedFind & { readonly mode: ProtocolRunMode }) | null {
-    const setup = { ...this.setup, seed: this.seeds + 1 };
+  advance(): { readonly seed: number; readonly mode: ProtocolRunMode; readonly verdict: Verdict } | null {
+    const seed = this.seeds + 1;
     const mode = searchModes[this.#runs++ % searchModes.length] as ProtocolRunMode;
-    const repeat: ReplayedFind['repeat'] = (protocol) => runInMode({ ...setup, protocol }, mode, noFaults);
-    const run = repeat(setup.protocol);
-    const [violation] = run.verdict.violations;
-    if (violation !== undefined && violation.property !== 'progress') return { run, setup, mode, repeat };
-    if (isFailure(setup, mode, run)) this.otherFailure ??= { seed: setup.seed, mode };
+    const { verdict, isFailed } = this.run(seed, mode);
+    if (isUnsafe(verdict)) return { seed, mode, verdict };
+    if (isFailed) this.otherFailure ??= { seed, mode };
     return null;
   }
 }

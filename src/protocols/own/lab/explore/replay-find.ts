@@ -8,7 +8,7 @@ import type { Machine } from '../../../../paxos/machine-options.js';
 import type { Datagram } from '../../../../sim/world/process.js';
 import { requestListsOf } from '../../core/client-requests.js';
 import type { ClientWait } from '../../core/protocol-client.js';
-import type { NodeHost, UserProtocol } from '../../core/user-protocol.js';
+import type { NodeHost } from '../../core/user-protocol.js';
 import { ManualStage, type PendingTimer } from '../manual-stage.js';
 import { noFaults } from '../protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runOnStage } from '../run-protocol.js';
@@ -22,9 +22,18 @@ import type { SentInput } from './node-graph.js';
 export type ReplayedFind = {
   readonly run: ProtocolRun;
   readonly setup: ProtocolSetup;
-  /** Does the same run once, with another load of the file. */
-  repeat(protocol: UserProtocol): ProtocolRun;
+  readonly recipe: FindRecipe;
 };
+
+/** What another load of the file needs to do the same run. */
+export type FindRecipe = {
+  readonly moves: readonly ClusterMove[];
+  readonly earliestMs: ReadonlyMap<ClusterMove, number>;
+  readonly moveMs: number;
+};
+
+export const repeatFind = (setup: ProtocolSetup, { moves, earliestMs, moveMs }: FindRecipe): ProtocolRun =>
+  new Replay(setup, moves, earliestMs, moveMs).run;
 
 /** Real random numbers are never equal. A find that needs equal ones, as for two nonces, must not be confirmed. */
 const randomSpread = 0.001;
@@ -33,7 +42,7 @@ const attemptsMax = 20;
 
 /** Returns a run that violates a property or cannot be judged, or null if the stage has no such run with these moves. */
 export function replayFind(setup: ProtocolSetup, allMoves: readonly ClusterMove[]): ReplayedFind | null {
-  const moves = withoutUnusedEchoes(allMoves);
+  const moves = withoutOrigins(withoutUnusedEchoes(allMoves));
   // Deliveries that take no time cannot be shrunk as well, but a short timer may need them.
   for (const moveMs of [1, 0]) {
     const earliestMs = new Map<ClusterMove, number>();
@@ -41,10 +50,8 @@ export function replayFind(setup: ProtocolSetup, allMoves: readonly ClusterMove[
       const replay = new Replay(setup, moves, earliestMs, moveMs);
       const { run } = replay;
       const isFailing = run.verdict.state === 'violated' || run.isCutOff || run.answers === 'unjudged';
-      const repeat = (protocol: UserProtocol): ProtocolRun =>
-        new Replay({ ...setup, protocol }, moves, earliestMs, moveMs).run;
       if (isFailing && run.verdict.leftAssumptions === undefined)
-        return { run, setup: replay.repeatingSetup(), repeat };
+        return { run, setup: replay.repeatingSetup(), recipe: { moves, earliestMs, moveMs } };
       if (replay.delay === null) break;
       earliestMs.set(replay.delay.move, replay.delay.untilMs);
     }
@@ -65,6 +72,18 @@ function withoutUnusedEchoes(moves: readonly ClusterMove[]): readonly ClusterMov
   };
   const first = new Map(moves.toReversed().flatMap((move) => sendsOf(move).map((message) => [message, move] as const)));
   return moves.toReversed().filter(isKept).reverse();
+}
+
+/** A state names the step that reached it, and so on back to the start. That chain may be too long to be copied. */
+function withoutOrigins(moves: readonly ClusterMove[]): readonly ClusterMove[] {
+  const cut = (move: ClusterMove): ClusterMove => {
+    if (!('reaction' in move)) return move;
+    const { source, target } = move.reaction;
+    const states = { source: { ...source, origin: null }, target: { ...target, origin: null } };
+    return { ...move, reaction: { ...move.reaction, ...states } };
+  };
+  const cuts = new Map<ClusterMove, ClusterMove>();
+  return moves.map((move) => getOrAdd(cuts, move, () => cut(move)));
 }
 
 const sendsOf = (move: ClusterMove): readonly SentInput[] =>

@@ -1,0 +1,109 @@
+/** A thread whose functions are called like ordinary ones: the caller blocks until the result is there. */
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
+import { errorMessageOf } from '../paxos/user-error.js';
+
+type Call = { readonly name: string; readonly given: readonly unknown[] };
+type Reply = { readonly result: unknown } | { readonly error: string };
+type Link = {
+  readonly script: string;
+  readonly start: unknown;
+  readonly port: MessagePort;
+  readonly state: Int32Array;
+};
+
+/** The bits of `Link.state`. */
+const hasReplied = 1;
+const hasEnded = 2;
+
+/**
+ * A caller that blocks gets no events, and would wait for ever for a thread that has run out of memory. So a second
+ * thread starts the first, and reports its end. Both begin as text, since a file could not inherit `--input-type`.
+ */
+const keeperProgram = `
+const { Worker, workerData: { link, errors } } = process.getBuiltinModule('node:worker_threads');
+const program = \`const { script } = process.getBuiltinModule('node:worker_threads').workerData;
+  process.getBuiltinModule('node:module').createRequire(script)(script);\`;
+process.on('uncaughtException', (error) => errors.postMessage(String(error).split('\\n')[0]));
+process.on('exit', () => {
+  Atomics.or(link.state, 0, ${hasEnded});
+  Atomics.notify(link.state, 0);
+});
+new Worker(program, { eval: true, workerData: link, transferList: [link.port] });`;
+
+/** Ends a thread that nobody can call any more. */
+const abandoned = new FinalizationRegistry<Worker>((keeper) => void keeper.terminate());
+
+/** Arguments and results are copied by `structuredClone`. An error in the thread is thrown again, with its message. */
+export class ServingThread<Service> {
+  readonly #keeper: Worker;
+  readonly #calls = new MessageChannel();
+  readonly #errors = new MessageChannel();
+  readonly #state = new Int32Array(new SharedArrayBuffer(4));
+  #isStarted = false;
+  #endText: string | null = null;
+
+  /** `script` is a CommonJS file that calls `serve`, which gets `start`. */
+  constructor(script: string, start: unknown) {
+    const [port, errors] = [this.#calls.port2, this.#errors.port2];
+    const link: Link = { script, start, port, state: this.#state };
+    this.#keeper = new Worker(keeperProgram, {
+      eval: true,
+      workerData: { link, errors },
+      transferList: [port, errors],
+    });
+    this.#keeper.unref();
+    abandoned.register(this, this.#keeper);
+  }
+
+  /** Waits without blocking. Resolves to whether the thread has started, or failed to, in time. */
+  async isReadyWithin(limitMs: number): Promise<boolean> {
+    this.#keeper.ref();
+    const result = await Atomics.waitAsync(this.#state, 0, 0, limitMs).value;
+    this.#keeper.unref();
+    return result !== 'timed-out';
+  }
+
+  /** The first call waits for the start, and throws what has prevented it. */
+  call<Name extends keyof Service & string>(name: Name, ...given: GivenTo<Service[Name]>): ResultOf<Service[Name]> {
+    if (!this.#isStarted) this.#receive();
+    this.#isStarted = true;
+    this.#calls.port1.postMessage({ name, given } satisfies Call);
+    return this.#receive() as ResultOf<Service[Name]>;
+  }
+
+  end(): void {
+    void this.#keeper.terminate();
+  }
+
+  #receive(): unknown {
+    // A late notice of the reply before may wake us too.
+    while (Atomics.load(this.#state, 0) === 0) Atomics.wait(this.#state, 0, 0);
+    Atomics.and(this.#state, 0, ~hasReplied);
+    const reply: Reply | undefined = receiveMessageOnPort(this.#calls.port1)?.message;
+    if (reply !== undefined && 'result' in reply) return reply.result;
+    if (reply !== undefined) throw new Error(reply.error);
+    this.#endText ??= receiveMessageOnPort(this.#errors.port1)?.message ?? 'no error is known';
+    throw new Error(`the thread that runs a fresh copy has ended (${this.#endText})`);
+  }
+}
+
+type GivenTo<Method> = Method extends (...given: infer Given) => unknown ? Given : never;
+type ResultOf<Method> = Method extends (...given: never) => infer Result ? Awaited<Result> : never;
+
+/** In the thread: answers calls with the methods of the object that `create` resolves to. */
+export function serve<Start>(create: (start: Start) => Promise<object>): void {
+  const { start, port, state } = workerData as Link;
+  const answer = async (work: () => unknown): Promise<void> => {
+    try {
+      port.postMessage({ result: await work() } satisfies Reply);
+    } catch (error) {
+      port.postMessage({ error: errorMessageOf(error) } satisfies Reply);
+    }
+    Atomics.or(state, 0, hasReplied);
+    Atomics.notify(state, 0);
+  };
+  void answer(async () => {
+    const service = await create(start as Start);
+    port.on('message', ({ name, given }: Call) => answer(() => Reflect.get(service, name).apply(service, given)));
+  });
+}
