@@ -32,8 +32,17 @@ test('the first load, the instrumented load, the library and a copy give what No
   const graphs = Array.from({ length: graphCount }, (_, index) => graphOf(first + index));
   const program = await bundle('../system/fixtures/load-graphs.ts');
   async function load<Case extends { readonly path: string }>(way: string, cases: readonly Case[]) {
-    const { stdout } = await execa(process.execPath, [program, way, copyPath, ...cases.map(({ path }) => path)]);
-    const results: readonly unknown[] = JSON.parse(stdout);
+    const results: unknown[] = [];
+    while (results.length < cases.length) {
+      const paths = cases.slice(results.length).map(({ path }) => path);
+      const { stdout, stderr } = await execa(process.execPath, [program, way, copyPath, ...paths], {
+        reject: false,
+        lines: true,
+      });
+      for (const line of stdout) results.push(JSON.parse(line));
+      // Some cycles of `import` and `require` crash Node.js itself.
+      if (stdout.length < paths.length) results.push({ crash: stderr });
+    }
     return cases.map((each, index) => ({ ...each, result: results[index] }));
   }
   const all = await load(
