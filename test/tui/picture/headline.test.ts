@@ -262,7 +262,7 @@ describe('with acceptors that do not store their promises', () => {
       (each) => each.kind === 'step' && each.input.type === 'message' && each.input.message.type === 'accept',
     );
     const row = headline(factsAt(feed, firstVote));
-    expect(row).toBe('VIOLATED  a3 restarts, and has forgotten its promise for 1.p1');
+    expect(row).toBe('VIOLATED  a3 restarted and forgot that it promised ballot 1.p1');
   });
 
   test('the end names both values', () => {
