@@ -332,16 +332,15 @@ export class ChosenValues {
     candidate.votes.push(compactEvidence(origin));
     if (history.chosen === candidate) return;
     candidate.votesUntilChosen = voters.length;
-    this.markChosenIfQuorum(history, candidate);
+    this.recheckCandidates(history);
   }
 
-  /** Marks the candidate as chosen if a quorum has accepted it. Returns whether it is now chosen. */
-  markChosenIfQuorum(history: SlotHistory, candidate: Candidate): boolean {
+  #markChosenIfQuorum(history: SlotHistory, candidate: Candidate): void {
     const { slot } = history;
-    if (slot >= this.#configurationsKnownBelow) return false;
+    if (slot >= this.#configurationsKnownBelow) return;
     const configuration = this.configurations.configurationAt(slot);
-    if (configuration === null || candidate.voters.length < configuration.quorums.phase2) return false;
-    if (countMemberVotes(configuration, candidate.voters) < configuration.quorums.phase2) return false;
+    if (configuration === null || candidate.voters.length < configuration.quorums.phase2) return;
+    if (countMemberVotes(configuration, candidate.voters) < configuration.quorums.phase2) return;
     const { chosen } = history;
     if (chosen === null) {
       history.chosen = candidate;
@@ -355,13 +354,12 @@ export class ChosenValues {
       const second = this.quorumEvidence(history, candidate);
       this.violations.addViolation('agreement', text, first, second);
     }
-    return true;
   }
 
   /** Recounts the votes for each proposal, since votes may have arrived before the slot's configuration was known. */
   recheckCandidates(history: SlotHistory): void {
     for (const candidate of history.candidates)
-      if (history.chosen !== candidate) this.markChosenIfQuorum(history, candidate);
+      if (history.chosen !== candidate) this.#markChosenIfQuorum(history, candidate);
   }
 
   /** Recounts the votes from slot `from` on, since a configuration that was reported late may change the quorum. */
@@ -370,7 +368,7 @@ export class ChosenValues {
       if (history.slot < from) continue;
       const { chosen } = history;
       history.chosen = null;
-      if (chosen !== null) this.markChosenIfQuorum(history, chosen);
+      if (chosen !== null) this.#markChosenIfQuorum(history, chosen);
       this.recheckCandidates(history);
     }
   }

@@ -6,7 +6,7 @@ import { type Effect, persist, send } from '../../../../src/paxos/effect.js';
 import type { TraceLevel } from '../../../../src/schema/preset.js';
 import { b } from '../../../checker/trace-script.js';
 import { verdictOf } from '../../../checker/verdict-of.js';
-import { command, LogScript, r0, r1, r2, slot } from './log-script.js';
+import { command, LogScript, log, r0, r1, r2, slot } from './log-script.js';
 
 const x = command(2, 'put a 2');
 const y = command(3, 'put a 3');
@@ -116,4 +116,17 @@ test('a vote that is only sent binds its acceptor as a promise', () => {
     ['accept-respects-promise', r2],
     ['accept-respects-promise', r2],
   ]);
+});
+
+test('a quorum counts though it formed before the members of its slot were known', () => {
+  const script = scriptWithRequests();
+  const beyondWindow = 1 + log.window;
+  const early = script.proposesLog('1.0', beyondWindow, [x]);
+  for (const node of [r0, r1]) script.acceptsLog(node, early);
+  script.decides('1.0', 1, x);
+  const promises = [r1, r2].map((node) => [node, []] as const);
+  script.leads('2.1', promises, 2);
+  const late = script.proposesLog('2.1', beyondWindow, [y]);
+  for (const node of [r1, r2]) script.acceptsLog(node, late);
+  expect(accusations(script, 'decisions').map(([property]) => property)).toEqual(['safe-at', 'agreement']);
 });
