@@ -9,7 +9,7 @@ import type { ProtocolEventsRecord, StepRecord, TraceRecord } from '../../schema
 import { keepNewest } from '../../collections/update.js';
 import { forkInto } from './fork.js';
 import { StartDisks } from './start-disks.js';
-import { readDisk, readEffect, readFact, type ReportedEvent } from './step-events.js';
+import { readDisk, readEffect, readFact, recoveredSlotVotes, type ReportedEvent } from './step-events.js';
 
 /** An acceptor with the disk on which it voted. That is undefined if the trace lacks the start of its process. */
 export type Voter = { readonly node: NodeId; readonly disk?: string | undefined };
@@ -133,11 +133,17 @@ class SlotsFold implements UpdatableSlotsView {
     if (record.kind === 'step') {
       this.sessions.fold(record);
       this.disks.fold(record);
+      if (record.input.type === 'boot') this.#foldDisk(record);
       for (const effect of record.effects) this.#foldEvent(record, readEffect(effect));
     } else if (record.kind === 'facts') {
       this.disks.fold(record);
       for (const fact of record.facts) this.#foldEvent(record, readFact(fact));
     }
+  }
+
+  #foldDisk(record: StepRecord): void {
+    const isProposed = (slot: Slot): boolean => (this.slots.get(slot)?.proposals.length ?? 0) > 0;
+    for (const vote of recoveredSlotVotes(record, isProposed)) this.#foldEvent(record, vote);
   }
 
   #foldEvent(record: StepRecord | ProtocolEventsRecord, event: ReportedEvent): void {
@@ -197,6 +203,7 @@ class SlotsFold implements UpdatableSlotsView {
         adoptedFrom: told.adoptedFrom ?? known?.adoptedFrom ?? null,
         voters: by === null ? (known?.voters ?? []) : addVoter(known?.voters ?? [], by),
       };
+      if (by !== null && proposal.voters === known?.voters) return {}; // A disk repeats the votes that are known.
       // Most slots see one ballot.
       if (view.proposals.every((each) => each === known)) return { proposals: [proposal] };
       const others = view.proposals.filter((each) => each !== known);

@@ -66,6 +66,23 @@ export const hasEvent = ({ effects }: Pick<StepRecord, 'effects'>, type: StepEve
 export const readDisk = (records: readonly PersistRecord[]): readonly DiskEvent[] =>
   records.flatMap((record) => (record.type === 'checkpoint' ? readDisk(record.records) : readRecord(record)));
 
+/**
+ * The votes of a log or a broadcast that a node finds on its disk, one slot at a time. A killed process may have stored
+ * one without reporting it. `isWatched` leaves out the slots from before the trace, and forgotten ones.
+ */
+export function* recoveredSlotVotes(
+  { input }: StepRecord,
+  isWatched: (slot: Slot) => boolean,
+): Generator<DiskEvent & { type: 'accepted' }> {
+  for (const event of readDisk(input.type === 'boot' ? input.recovered : [])) {
+    if (event.type !== 'accepted' || event.decree !== null) continue;
+    for (const [index, value] of event.values.entries()) {
+      const first = decreeNumber(event.first + index);
+      if (isWatched(first)) yield { ...event, first, values: [value] };
+    }
+  }
+}
+
 function readRecord(record: PersistRecord): DiskEvent {
   const decree = 'decree' in record ? record.decree : null;
   switch (record.type) {

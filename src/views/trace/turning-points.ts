@@ -14,7 +14,7 @@ import { forkInto } from './fork.js';
 import { MemberLists } from './member-lists.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
 import { type CastVote, CastVotes, recoveredVotesOf } from './cast-votes.js';
-import { readEffect, type StepEvent } from './step-events.js';
+import { readEffect, recoveredSlotVotes, type StepEvent } from './step-events.js';
 import { valueCharactersMax } from './slots.js';
 
 /** The state of each node. A node without an entry has not started yet, or does not report. */
@@ -131,6 +131,9 @@ export class TurningPointFold implements TurningPoints {
       for (const stored of recoveredVotesOf(record))
         if (this.votes.size < trackedDecreesMax || this.votes.has(stored.decree))
           this.#foldDecreeVote(node, stored, atMs);
+      if (input.type === 'boot')
+        for (const stored of recoveredSlotVotes(record, (slot) => this.votes.has(slot)))
+          this.#foldSlotVotes(node, stored, atMs);
       for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
     }
   }

@@ -11,6 +11,7 @@ import { allBrokenVersions, brokenVersionOf } from '../../../src/sim/gallery/bro
 import { replayScenario } from '../../../src/sim/scenario/replay.js';
 import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
 import { DecreeHistory } from '../../../src/views/trace/decree-history.js';
+import { acceptedBy, createSlotsView } from '../../../src/views/trace/slots.js';
 import { TurningPointFold } from '../../../src/views/trace/turning-points.js';
 import { testSeeds } from '../../seeds.js';
 import { isOfDecrees } from '../../sim/gallery/kills.js';
@@ -155,4 +156,23 @@ test.for([
     history: history.summaryOf(decreeNumber(0)).chosenValues,
     turns: turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? change.proposal.value : [])),
   }).toEqual({ differences: [], history: ['x'], turns: ['x'] });
+});
+
+test.for([
+  ['first', 'r1', 'deliver r0->r1 accept; restart r1; deliver r0->r2 accept'],
+  ['last', 'r2', 'deliver r0->r1 accept; deliver r0->r2 accept; restart r2'],
+])('a slot is chosen for the checker and the views if only a disk shows its %s vote', ([, node, steps]) => {
+  const proposing = 'lead r0 with r1,r2; propose c5 value=put a 1; deliver all client-request';
+  const crash = `crash ${node} after-persist accept`;
+  const scenario = `format 2; cluster replicas=5 clients=1 app=kv; ${proposing}; ${crash}; ${steps}`;
+  const replay = replayScenario(scenario.replaceAll('; ', '\n'), createMachine);
+  if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+  const slots = createSlotsView(100);
+  const turns = new TurningPointFold(Infinity);
+  for (const record of replay.trace) for (const view of [slots, turns]) view.fold(record);
+  expect({
+    differences: differencesIn(replay.trace),
+    slots: slots.slotAt(0)?.proposals.map(acceptedBy),
+    turns: turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? [change.voters.toSorted()] : [])),
+  }).toEqual({ differences: [], slots: [[0, 1, 2]], turns: [[0, 1, 2]] });
 });
