@@ -86,6 +86,12 @@ test.each<BugName>(['omits-slots-from-promise', 'forgets-mark'])(
   },
 );
 
+test('no prepare is drawn in flight when all messages are said to be lost', async () => {
+  using story = await storyAt('adopts-lowest-pvalue', 7);
+  expect(story.caption).toBe('All messages in flight are lost.');
+  expect(story.screen).not.toMatch(/(prepare 1\.r0|pre-vote) ▶/);
+});
+
 test('a card has the value that a proposer resends in place of its first', async () => {
   using story = await storyAt('recomputes-value', 19);
   expect(story.screen).toMatch(/value +y → x/);
