@@ -55,6 +55,7 @@ test.for<readonly [story: string, present: string, absent: string]>([
   ['counts-old-members', '53 r1: r1 accepted "put a 1" for slot 2', 'r0: r1 accepted'],
   ['fills-holes-early', "this slot's member list does not include r0", 'disk'],
   ['wiped-member-votes', 'does not include r1 with its current disk', 'a value with checksum'],
+  ['counts-twins-promises', '76 p1: slot 0 holds "y"', 'is decided in slot'],
   ['changes-at-once', 'the commands in the log give the member list', 'lost'],
   ['changes-at-once', '38 r0: the member list for slot 1', '34 r0: the member list'],
 ])('the evidence of %s says: %s', ([story, present, absent]) => {
@@ -84,6 +85,7 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
   ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],
   ['wiped-member-votes', 0, 'The promise from r1 does not count, because r1 had lost its disk', 'r2 was free'],
+  ['founds-twice', 0, 'The promises from r0 and r2 do not count', 'The promise from r2'],
   ['counts-twins-promises', 0, 'a2 and a3 had given their promises to a twin', 'was free'],
   ['counts-twins-promises', 0, 'Only by counting them did p1 reach a quorum', 'Only by counting it'],
   ['omits-slots-from-promise', 0, 'r1 had voted for "put a 1" in ballot 1.r0, and its promise LEFT OUT', 'r2 was free'],

@@ -149,8 +149,8 @@ export class LearnerChecker {
     const right = this.delivered.lineAt(line);
     const words = right === null ? 'another value' : quoteBytes(right.value);
     const text = `${printed}, but according to the decided log, that line should be ${words}`;
-    const where = right === null ? 'long before' : `in slot ${right.slot}`;
-    const first = evidence(right?.origin ?? learner.origin, `${words} is decided ${where}`, { slot: right?.slot });
+    const where = right === null ? 'an old slot' : `slot ${right.slot}`;
+    const first = evidence(right?.origin ?? learner.origin, `${where} holds ${words}`, { slot: right?.slot });
     this.violations.addViolation('executed-once', text, first, evidence(record, printed));
   }
 

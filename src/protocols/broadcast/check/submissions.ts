@@ -110,7 +110,7 @@ export class SubmittedValues {
 
   recordDeliveredValue({ session, sequence, value, slot, origin }: DeliveredValue): void {
     const submission = this.#sessions.get(session)?.get(sequence);
-    const told = (): Evidence => evidence(origin, `${quoteBytes(value)} is decided in slot ${slot}`, { slot });
+    const told = (): Evidence => evidence(origin, `slot ${slot} holds ${quoteBytes(value)}`, { slot });
     if (submission === undefined) {
       const found = `slot ${slot} contains ${quoteBytes(value)}`;
       if (this.isSubmitterUnknown(found)) return;

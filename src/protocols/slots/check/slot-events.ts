@@ -141,19 +141,21 @@ export class SlotEventsFold {
 
   #promisePart(
     record: StepRecord,
-    { from, disk }: Input & { type: 'message' },
+    { from, disk: senderDisk }: Input & { type: 'message' },
     message: Message & { type: 'slot-promise' },
   ): void {
     const { ballot, stateVersion, part, parts, pvalues } = message;
     const ofBallot = getOrAdd(this.#promises, promisesKey(ballot, record), () => new Map<string, PromiseReport>());
     keepNewest(this.#promises, ballotsMax);
     const firstSlot = Math.max(message.from, message.compactedBelow);
+    const ownDisk = this.#disks.diskAt(record);
+    // A message that a node sends to itself names no disk.
+    const disk = senderDisk ?? (from === record.node ? ownDisk : undefined);
     const key = `${from} ${disk}`;
     let known = ofBallot.get(key);
     if (known?.missingParts.size === 0) return;
     if (known?.stateVersion !== stateVersion || known.firstSlot !== firstSlot) {
       const missingParts = new Set(Array.from({ length: parts }, (_, index) => index));
-      const ownDisk = this.#disks.diskAt(record);
       const isForTwin = message.to !== undefined && ownDisk !== undefined && message.to !== ownDisk;
       known = { acceptor: from, disk, isForTwin, missingParts, stateVersion, firstSlot, proposalsBySlot: new Map() };
       ofBallot.set(key, known);
