@@ -46,6 +46,7 @@ describe('the gallery', () => {
   test.each([
     ['counts-old-members', 'A node treated "put a 1" as decided in slot 2'],
     ['fills-holes-early', 'Slot 2 is not decided.'],
+    ['snapshot-lowers-promise', 'the highest ballot with a proposal for this slot is 1.r0'],
   ])('explains the slot in which %s violates a property', async (name, text) => {
     const { stdout } = await runHere('gallery', name, '--headless');
     expect(stdout).toContain(text);

@@ -87,10 +87,12 @@ export function certificateLines(
 /** Describes how far an undecided decree has got. */
 export function progressSentence(progress: DecreeProgress | null, configuration: ClusterLayout): string {
   // In a log, phase 1 belongs to no single slot, so there may well have been ballots.
-  if (progress === null && decisionUnitOf(configuration) === 'slot') return 'nothing has been proposed for this slot';
+  const isSlot = decisionUnitOf(configuration) === 'slot';
+  if (progress === null && isSlot) return 'nothing has been proposed for this slot';
   if (progress === null) return 'no proposer has started a ballot';
   const { ballot, promises, proposal, votes, acceptors, quorum } = progress;
-  const highest = `the highest ballot is ${ballotFormatterOf(configuration)(ballot)}`;
+  const which = isSlot ? ' with a proposal for this slot' : '';
+  const highest = `the highest ballot${which} is ${ballotFormatterOf(configuration)(ballot)}`;
   const of = `of ${formatQuantity(acceptors.length, 'acceptor')}`;
   if (proposal === null) return `${highest}. Its proposer has promises from ${promises} ${of}`;
   const isChosen = votes >= quorum.phase2;

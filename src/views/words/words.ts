@@ -93,7 +93,7 @@ export function memberChangeIncompleteText(leaving: readonly string[], lacking: 
   const needed = leaving.filter((name) => !lacking.includes(name));
   const removed = `the old ${needed.length === 1 ? 'member' : 'members'} ${formatList(needed)}`;
   const advice = needed.length === 0 ? '' : `. Until the change is complete, ${removed} must keep running`;
-  const why = `A quorum of the new members must first have the whole log (not yet: ${formatList(lacking)})`;
+  const why = `A quorum of the new members must first have the whole log (not yet confirmed by ${formatList(lacking)})`;
   return `cannot complete the membership change yet. ${why}${advice}`;
 }
 
