@@ -31,6 +31,7 @@ export class CastVotes {
   /** The vote of the next step. It may repeat an earlier one. */
   voteOf(record: StepRecord): CastVote | null {
     for (const effect of record.effects) {
+      if (effect.type === 'persist' && effect.record.type === 'accepted') return effect.record;
       if (effect.type !== 'send' || effect.message.type !== 'accepted') continue;
       const { decree, proposal } = effect.message;
       const promised = this.promises.get(decree)?.get(record.node);
