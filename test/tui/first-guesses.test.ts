@@ -106,8 +106,10 @@ describe('with nodes that were started by hand', () => {
         .filter((key) => [...'XrRzZu'].includes(key));
     expect([offered(0), offered(3)]).toEqual([['X'], []]);
     await type(':', ...'kill r0', 'enter');
-    expect(offered(0)).toEqual([]);
+    expect(offered(0)).toEqual(['u']);
     expect(footerRows({ ...store.state, columns: 160, notice: null }, store.facts).join()).not.toContain('restart');
+    await type('u');
+    expect(store.state.notice?.text).toMatch(/^Cannot undo .*Start it again in its own terminal\.$/);
   });
 
   test('the faults panel and the prompt offer only faults of the network', async () => {
