@@ -1,6 +1,6 @@
 /** Keeps what a user's code prints away from the terminal. */
 import nodeConsole, { Console } from 'node:console';
-import { format } from 'node:util';
+import { format, getCallSites } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { replaceValues } from './replace-property.js';
 
@@ -41,9 +41,12 @@ export function captureConsole(print: Print): () => void {
   };
 }
 
-/** A failed `assert` of a console calls its `warn`. So this also sees an `assert` that was imported from `node:console`. */
+/**
+ * A failed `assert` of a console calls its `warn`, and nothing else in the console does. So this also sees an `assert`
+ * that was imported from `node:console`.
+ */
 function warn(...parts: readonly unknown[]): void {
-  if (doAssertsThrow && typeof parts[0] === 'string' && parts[0].startsWith('Assertion failed')) {
+  if (doAssertsThrow && getCallSites(2, { sourceMap: false })[1]?.scriptName.startsWith('node:internal/console/')) {
     const error = Object.assign(new Error(format(...parts)), { name: 'AssertionError' });
     Error.captureStackTrace(error, warn);
     throw error;

@@ -14,7 +14,7 @@ test('it violates an invariant, with its message and its line', () => {
 });
 
 test('neither one that passes nor a warning violates an invariant', () => {
-  const invariants = { passes: () => console.assert(true), warns: () => console.warn('look') };
+  const invariants = { passes: () => console.assert(true), warns: () => console.warn('Assertion failed softly') };
   expect(run({ invariants }).verdict.holds).toBe(true);
 });
 
