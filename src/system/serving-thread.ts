@@ -6,6 +6,8 @@ type Call = { readonly name: string; readonly given: readonly unknown[] };
 type Reply = { readonly result: unknown } | { readonly error: string };
 type Link = {
   readonly script: string;
+  /** The arguments of the command line. */
+  readonly words: readonly string[];
   readonly start: unknown;
   readonly port: MessagePort;
   readonly state: Int32Array;
@@ -15,23 +17,29 @@ type Link = {
 const hasReplied = 1;
 const hasEnded = 2;
 
+/** A file could not inherit `--input-type`, and `eval` would add globals such as `require`, which the user's code sees. */
+const urlOf = (program: string): string => `data:text/javascript,${encodeURIComponent(program)}`;
+
+const threadUrl = urlOf(`
+import { createRequire } from 'node:module';
+import { workerData } from 'node:worker_threads';
+const { script, words } = workerData;
+process.argv = [process.execPath, script, ...words];
+createRequire(script)(script);`);
+
 /**
  * A caller that blocks gets no events, and would wait for ever for a thread that has run out of memory. So a second
- * thread starts the first, and reports its end. Both begin as text, since a file could not inherit `--input-type`.
+ * thread starts the first, and reports its end.
  */
-const keeperProgram = `
-const { Worker, workerData: { link, errors } } = process.getBuiltinModule('node:worker_threads');
-const program = \`const { script } = process.getBuiltinModule('node:worker_threads').workerData;
-  process.getBuiltinModule('node:module').createRequire(script)(script);\`;
+const keeperUrl = urlOf(`
+import { Worker, workerData } from 'node:worker_threads';
+const { link, errors } = workerData;
 process.on('uncaughtException', (error) => errors.postMessage(String(error).split('\\n')[0]));
 process.on('exit', () => {
   Atomics.or(link.state, 0, ${hasEnded});
   Atomics.notify(link.state, 0);
 });
-new Worker(program, { eval: true, workerData: link, transferList: [link.port] });`;
-
-/** Ends a thread that nobody can call any more. */
-const abandoned = new FinalizationRegistry<Worker>((keeper) => void keeper.terminate());
+new Worker(new URL(${JSON.stringify(threadUrl)}), { workerData: link, transferList: [link.port] });`);
 
 /** Arguments and results are copied by `structuredClone`. An error in the thread is thrown again, with its message. */
 export class ServingThread<Service> {
@@ -45,14 +53,9 @@ export class ServingThread<Service> {
   /** `script` is a CommonJS file that calls `serve`, which gets `start`. */
   constructor(script: string, start: unknown) {
     const [port, errors] = [this.#calls.port2, this.#errors.port2];
-    const link: Link = { script, start, port, state: this.#state };
-    this.#keeper = new Worker(keeperProgram, {
-      eval: true,
-      workerData: { link, errors },
-      transferList: [port, errors],
-    });
+    const link: Link = { script, words: process.argv.slice(2), start, port, state: this.#state };
+    this.#keeper = new Worker(new URL(keeperUrl), { workerData: { link, errors }, transferList: [port, errors] });
     this.#keeper.unref();
-    abandoned.register(this, this.#keeper);
   }
 
   /** Waits without blocking. Resolves to whether the thread has started, or failed to, in time. */
@@ -71,7 +74,11 @@ export class ServingThread<Service> {
     return this.#receive() as ResultOf<Service[Name]>;
   }
 
+  /** A later call throws. */
   end(): void {
+    this.#calls.port1.close();
+    // A keeper that is terminated reports nothing.
+    Atomics.or(this.#state, 0, hasEnded);
     void this.#keeper.terminate();
   }
 

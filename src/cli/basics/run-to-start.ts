@@ -11,6 +11,8 @@ export type RunToStart = {
   readonly userProtocol?: LiveUserProtocol & { readonly createUserCode: CreateUserCode };
   /** Set with `--steps`. */
   readonly takenSteps?: ShownSteps;
+  /** Set if a thread runs the user's code. After this call, the run cannot go on. */
+  readonly endThread?: () => void;
 };
 
 /** `recordCount` is the number of records up to its end. */

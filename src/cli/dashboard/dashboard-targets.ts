@@ -55,6 +55,8 @@ export function createTargetOpener(
 ): DashboardTargetOpener {
   let unopened = firstRun;
   const { computer } = installation;
+  /** Oldest first. When a run starts, those that were loaded before it have ended, or were only looked at. */
+  const loadedRuns: RunToStart[] = [];
   const keptPaths: string[] = [];
   const recordings: KeptRecording[] = [];
 
@@ -80,6 +82,7 @@ export function createTargetOpener(
       (await loadRun(name, { overrides: typedFor(to), isNamed: name === named, steps, warn, ...seed }, installation));
     unopened = null;
     if (!loaded.ok) return { ok: false, reason: loaded.reason.replaceAll('\n', '; ') };
+    loadedRuns.push(loaded);
     // The workers load the state machine from where it was when the program began.
     const app = !isSimulated && loaded.preset.configuration.log?.app === 'custom' ? customApp()?.file : null;
     const gone = goneFileProblem(Object.keys(app?.digests ?? {}));
@@ -87,6 +90,7 @@ export function createTargetOpener(
     const unused = await loadSettingWarnings(loaded.preset, optionsFor(to).set, { isSimulated, hasDashboard: true });
     const warning = [presetWarningOf(loaded.preset) ?? fileWarnings, unused].flat().join('. ') || null;
     const start = async (): Promise<OpenRunResult> => {
+      for (const earlier of loadedRuns.splice(0, loadedRuns.indexOf(loaded))) earlier.endThread?.();
       const opened = await startPreset(loaded, isSimulated, to.isPaused ?? options.paused === true);
       if (!('session' in opened)) return opened;
       return { ...opened, presetArguments: presetArgumentsOf(to), warning };

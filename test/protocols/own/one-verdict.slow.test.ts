@@ -67,6 +67,15 @@ const layouts: readonly (readonly [string, 0 | 1 | 2, { readonly [name: string]:
       'package.json': '{ "type": "module" }',
     },
   ],
+  [
+    'a file that looks at how it is run',
+    1,
+    {
+      'main.mjs': `import { realpathSync } from 'node:fs';
+      if (realpathSync(process.argv[1]) === import.meta.filename) console.log('a demo');
+      ${deciding("typeof require === 'undefined' && typeof module === 'undefined' ? id : 0")}`,
+    },
+  ],
   ['an import by the paths of tsconfig.json', 2, { 'main.ts': `import '@/value';\n${deciding('1')}` }],
 ];
 

@@ -3,11 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import type { Computer } from '../../../src/cli/basics/installation.js';
+import { defaultOptions } from '../../../src/cli/basics/run-options.js';
 import type { LoadedRun } from '../../../src/cli/basics/run-to-start.js';
+import { createTargetOpener } from '../../../src/cli/dashboard/dashboard-targets.js';
 import { openProtocolFile } from '../../../src/protocols/own/commands/protocol-file.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createMonitoredWorld } from '../../../src/sim/monitored-world.js';
 import { simulatedPace } from '../../../src/sim/world/world.js';
+import { installation } from '../../source-installation.js';
 
 const copyPath = join(import.meta.dirname, '../../../dist/protocol-copy.cjs');
 
@@ -16,10 +20,12 @@ function createOpener(): (files: { readonly [name: string]: string }) => Promise
   const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   let opened = 0;
-  return (files) => {
+  return async (files) => {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     const file = { name: 'main.mjs', path: join(folder, 'main.mjs'), overrides: [], seed: 1, steps: undefined };
-    return openProtocolFile(file, opened++ === 0, copyPath);
+    const run = await openProtocolFile(file, opened++ === 0, copyPath);
+    if (run.ok) onTestFinished(() => run.endThread?.());
+    return run;
   };
 }
 
@@ -94,4 +100,21 @@ test('a run is cut off if the thread of its copy ends', async () => {
   await open({ 'main.mjs': 'export const nodes = 1, create = () => ({});' });
   const leaving = 'export const nodes = 1, create = () => ({ start: () => process.reallyExit(1) });';
   expect(simulate(await open({ 'main.mjs': leaving })).cutOff).toContain('the thread that runs a fresh copy has ended');
+});
+
+test('when the dashboard starts a run, the threads of the earlier ones end', async () => {
+  const openFile = createOpener();
+  await openFile({ 'main.mjs': 'export const nodes = 1, create = () => ({});' });
+  const runs: LoadedRun[] = [];
+  const computer: Computer = {
+    ...(installation.computer as Computer),
+    openProtocolFile: async () => runs[runs.push(await openFile({})) - 1] as LoadedRun,
+  };
+  const { open } = createTargetOpener('main.mjs', defaultOptions, { ...installation, computer });
+  for (const isStarted of [true, false, true]) {
+    const found = await open({ type: 'preset', name: 'main.mjs', isSimulated: true });
+    const opened = isStarted && 'start' in found ? await found.start() : found;
+    if ('session' in opened) await opened.session.close();
+  }
+  expect(runs.map((run) => simulate(run).cutOff?.includes('has ended') === true)).toEqual([true, true, false]);
 });

@@ -13,7 +13,6 @@ import type { ServedRun } from './served-run.js';
 type Thread = ServingThread<ServedRun>;
 type Reply<Result> = Omit<ReturnType<ServedRun['finish']>, 'result'> & { readonly result: Result };
 
-/** The thread ends once nothing refers to the run. */
 export async function openInThread(toOpen: ProtocolFileToOpen, script: string): Promise<LoadedRun> {
   const thread: Thread = new ServingThread(script, toOpen);
   try {
@@ -24,6 +23,7 @@ export async function openInThread(toOpen: ProtocolFileToOpen, script: string): 
     return {
       ok: true,
       preset,
+      endThread: () => thread.end(),
       ...(file && { userProtocol: { file, createMonitor, createUserCode: userCodeIn(thread, null) } }),
       ...(takenSteps && {
         takenSteps: { ...takenSteps, userCodeAfter: (opening: Opening) => userCodeIn(thread, opening) },
