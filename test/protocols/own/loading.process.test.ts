@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { importSameModule, importUserModule } from '../../../src/system/user-module.js';
+import { importSameModule, importUserModule, requireUserModule } from '../../../src/system/user-module.js';
 import { start } from '../../cli/program.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxos-tui-test-'));
@@ -69,4 +69,33 @@ test('a node refuses to load an import that has changed since the run began', as
   const { digests } = await importUserModule(main, () => {});
   writeFileSync(value, "export const value = 'new';");
   await expect(importSameModule(main, digests, 'Press S')).rejects.toThrow('value.mjs has changed');
+});
+
+test('a later call of the library refuses an import that has changed, since it would get the old code', () => {
+  const [main, value] = [join(folder, 'called.mjs'), join(folder, 'called-value.mjs')];
+  const load = () => requireUserModule(main, () => {}).exports;
+  writeFileSync(main, "export { value } from './called-value.mjs';");
+  writeFileSync(value, "export const value = 'old';");
+  expect(load()).toBe(load());
+  writeFileSync(value, "export const value = 'new';");
+  expect(load).toThrow('called-value.mjs has changed since it was loaded');
+});
+
+test('explore quotes a failed assertion as it is written', async () => {
+  const assertion = 'assert([2].every((limit) => this.count < limit))';
+  writeFileSync(
+    join(folder, 'quoted.mjs'),
+    `import assert from 'node:assert';
+    export const nodes = 2;
+    export const create = (id, all) => ({
+      count: 0,
+      start: () => [{ send: 1, to: all }],
+      message() { this.count++; },
+      check() { ${assertion}; },
+    });
+    export const invariants = { few: (nodes) => nodes.forEach((node) => node.check()) };`,
+  );
+  const program = start(['explore', 'quoted.mjs', '--timers', '0', '--crash', '0'], { cwd: folder });
+  expect(await program.exit).toMatchObject({ code: 1 });
+  expect(program.stdout()).toContain(assertion);
 });

@@ -38,11 +38,11 @@ export function copyWorkOf(setup: Omit<ProtocolSetup, 'seed'>, hasReadOutside: (
       isByHand: boolean,
     ): CopyRun {
       const [start] = records;
-      const quick = { ...setup, seed, skipsStates: true };
+      const seeded = { ...setup, seed };
       return sent(
         isByHand && start?.kind === 'run'
-          ? takeSteps(quick, scheduleOf(start, records)).run
-          : runProtocol(quick, faults),
+          ? takeSteps(seeded, scheduleOf(start, records)).run
+          : runProtocol(seeded, faults),
       );
     },
     repeatFind: (seed: number, recipe: FindRecipe): CopyRun => sent(repeatFind({ ...setup, seed }, recipe)),

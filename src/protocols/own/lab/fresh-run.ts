@@ -64,9 +64,16 @@ export function confirmShrunk(
   if (shrunk === null || shrunk.run === run || !isUnsafe) return { run, shrunk };
   const { records, faults } = shrunk.run;
   const copy = inCopy('replayShrunk', seed, { records, faults }, shrunk.isByHand);
-  if (!copy.ok || copy.hasReadOutside || violatesAlike(protocol, run.verdict, copy.run.verdict)) return { run, shrunk };
-  return { run: { ...run, warnings: [...run.warnings, notShrunkWarning] }, shrunk: null };
+  if (!copy.ok || copy.hasReadOutside) return { run, shrunk };
+  if (!violatesAlike(protocol, run.verdict, copy.run.verdict))
+    return { run: { ...run, warnings: [...run.warnings, notShrunkWarning] }, shrunk: null };
+  // A failed `assert` quotes its code, which `explore` has changed.
+  const isToldAlike = evidenceTextOf(shrunk.run) === evidenceTextOf(copy.run);
+  return { run, shrunk: isToldAlike ? shrunk : { ...shrunk, run: { ...copy.run, faults } } };
 }
+
+const evidenceTextOf = ({ verdict }: ProtocolRun): string =>
+  verdict.violations.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join('\n');
 
 export function violatesAlike(protocol: UserProtocol, one: Verdict, other: Verdict): boolean {
   const [a] = one.violations;
