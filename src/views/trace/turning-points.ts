@@ -158,11 +158,17 @@ export class TurningPointFold implements TurningPoints {
 
   #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
     if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(node, event, atMs);
+    else if (event.type === 'propose') this.#watchSlot(event.decree);
     else if (event.type === 'learned') this.#foldDecision(event.decree, event.proposal);
     else if (event.type === 'became-leader' && this.leader !== node) {
       this.leader = node;
       this.#add({ type: 'leads', node }, atMs);
     }
+  }
+
+  /** A crash may hide even the first vote in a slot, which is usually the leader's own, until a restart shows it. */
+  #watchSlot(slot: Decree): void {
+    if (!this.memberLists.isEmpty && !this.votes.has(slot)) keepNewest(this.votes.set(slot, []), trackedDecreesMax);
   }
 
   #foldDecreeVote(node: NodeId, { decree, proposal }: CastVote, atMs: number): void {

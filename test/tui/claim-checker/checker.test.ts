@@ -159,12 +159,13 @@ test.for([
 });
 
 test.for([
-  ['first', 'r1', 'deliver r0->r1 accept; restart r1; deliver r0->r2 accept'],
+  ['first', 'r0', 'restart r0; deliver r0->r1 accept; deliver r0->r2 accept'],
+  ['second', 'r1', 'deliver r0->r1 accept; restart r1; deliver r0->r2 accept'],
   ['last', 'r2', 'deliver r0->r1 accept; deliver r0->r2 accept; restart r2'],
 ])('a slot is chosen for the checker and the views if only a disk shows its %s vote', ([, node, steps]) => {
-  const proposing = 'lead r0 with r1,r2; propose c5 value=put a 1; deliver all client-request';
-  const crash = `crash ${node} after-persist accept`;
-  const scenario = `format 2; cluster replicas=5 clients=1 app=kv; ${proposing}; ${crash}; ${steps}`;
+  const proposing = 'propose c5 value=put a 1; deliver all client-request';
+  const crash = `lead r0 with r1,r2; crash ${node} after-persist accept`;
+  const scenario = `format 2; cluster replicas=5 clients=1 app=kv; ${crash}; ${proposing}; ${steps}`;
   const replay = replayScenario(scenario.replaceAll('; ', '\n'), createMachine);
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
   const slots = createSlotsView(100);
