@@ -224,3 +224,35 @@ test('u does not take a dropped message for the hold before it', async () => {
   await type('h', 'x', 'u');
   expect(store.state.notice?.text).toContain('Cannot undo the loss of a message.');
 });
+
+describe('without disks', () => {
+  async function openInMemory(name: string) {
+    const dashboard = await openDashboard(name, 1, false, undefined, ['storage=memory']);
+    await dashboard.pass(15_000);
+    return dashboard;
+  }
+
+  test.each([
+    [[...':kill a1', 'enter', 'u'], 'Restarted a1 without memory.'],
+    [[...':kill a1 a2', 'enter', 'u'], 'Restarted a1 and a2 without memory.'],
+    [[...':kill a1', 'enter', ...':restart a1', 'enter'], 'a1 restarts without its memory.'],
+  ])('%j claims no saved data', { tags: 'slow' }, async (keys, notice) => {
+    const { store, type } = await openInMemory('run3');
+    await type(...keys);
+    expect(store.state.notice?.text).toBe(notice);
+  });
+
+  test('u asks before a restart that could overwrite a decision', { tags: 'slow' }, async () => {
+    const { store, type, pass } = await openInMemory('multicast');
+    const deadCount = () => nodesOf(store.facts).filter(({ processState }) => processState !== 'up').length;
+    await type(...':kill a1 a2', 'enter');
+    await pass(1_000);
+    await type('u');
+    await pass(1_000);
+    const text = expect.stringMatching(/^Restart a1 and a2 without memory\? This is unsafe\./);
+    expect([store.state.overlay, deadCount()]).toMatchObject([{ type: 'question', text }, 2]);
+    await type('y');
+    await pass(1_000);
+    expect(deadCount()).toBe(0);
+  });
+});

@@ -347,7 +347,7 @@ function parseNodeCommand(words: readonly string[], state: State, facts: RunFact
   const node = expectedNode(state, facts, action.node);
   if (node === null) return null;
   if (action.type === 'restart')
-    return parsedCommands(restartNode(node, action.wipe, action.wipe ? wipeOutlook(node, facts) : null));
+    return parsedCommands(restartNode(node, facts, action.wipe, action.wipe ? wipeOutlook(node, facts) : null));
   return parsedCommands({ kill: killNode, stop: stopNode, pause: pauseNode, resume: resumeNode }[action.type](node));
 }
 

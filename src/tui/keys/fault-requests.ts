@@ -33,6 +33,7 @@ import {
   paceNoteOf,
 } from '../../faults/grammar/node-fault-kinds.js';
 import {
+  askQuestion,
   type RequestCommand,
   type ScreenCommand,
   type SingleChange,
@@ -52,6 +53,7 @@ import type { LinkFault } from '../../faults/link-fault.js';
 import type { RuleAction } from '../../schema/preset.js';
 import { requestRejected } from '../../schema/session.js';
 import { mayControl, type Permission } from './key-row.js';
+import { restartDanger } from './node-keys.js';
 import { protocolScreenOf } from '../../protocols/screens.js';
 import { didYouMean } from '../../views/words/nearest.js';
 import { formatList, formatNodes } from '../../views/words/words.js';
@@ -284,7 +286,10 @@ export const mayUndoChange: Permission = (state, facts) =>
     ? 'There is nothing to undo. You can undo only changes made in this dashboard.'
     : null);
 
-/** Undoes as much of the last change as can be undone. The footer says why a part of it stays. */
+/**
+ * Undoes as much of the last change as can be undone. The footer says why a part of it stays. Like the key r, it asks
+ * before an unsafe restart.
+ */
 export function undoLastChange(state: State, facts: RunFacts): Transition {
   const deed = state.undoableChanges.at(-1);
   if (deed === undefined) return transitionTo(state);
@@ -293,9 +298,17 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const commands = results.filter((each) => typeof each !== 'string');
   const reason = results.find((each) => typeof each === 'string') ?? '';
   if (commands.length === 0) return transitionTo(withFooterNotice(left, reason, 'warning'));
-  if (deed.type !== 'group') return transitionTo(left, ...commands);
-  const doneText = `Undone for ${subjectsText(commands, facts)}: ${deed.text}. ${reason}`.trimEnd();
-  return transitionTo(left, { type: 'requests', requests: commands.map(({ request }) => request), doneText });
+  const requests = commands.map(({ request }) => request);
+  const forgetful =
+    facts.cluster.preset?.storage === 'memory' ? requests.filter((each) => each.type === 'restart') : [];
+  if (deed.type !== 'group' && forgetful.length === 0) return transitionTo(left, ...commands);
+  const whom = subjectsText(commands, facts);
+  const done = forgetful.length === 0 ? `Undone for ${whom}: ${deed.text}` : `Restarted ${whom} without memory`;
+  const command = { type: 'requests', requests, doneText: `${done}. ${reason}`.trimEnd() } as const;
+  const danger = forgetful.map(({ node }) => restartDanger(node, facts, false)).find((text) => text !== null);
+  return danger === undefined
+    ? transitionTo(left, command)
+    : transitionTo(askQuestion(left, `Restart ${whom} without memory? ${danger}`, [command]));
 }
 
 /** Joins the commands that do the same to several nodes, so that one `u` undoes them. `text` is such as "kill". */

@@ -45,7 +45,7 @@ export function healAll(state: State, facts: RunFacts): Transition {
   // An open list would hide how the cluster recovers.
   const next = currentListPage(state) === null ? state : { ...state, overlay: null };
   const dead = expectedNodes(state, facts).filter(isDead);
-  const danger = dead.map((node) => restartDanger(node, facts, false)).find((text) => text !== null);
+  const danger = dead.map(({ node }) => restartDanger(node, facts, false)).find((text) => text !== null);
   return danger === undefined
     ? transitionTo(next, command)
     : transitionTo(askQuestion(next, `Heal all, and restart ${nodesText(dead)} without memory? ${danger}`, [command]));

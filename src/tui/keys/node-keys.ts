@@ -1,4 +1,5 @@
 /** Keys that stop, kill, restart or pause the selected node, or drop its messages. */
+import type { NodeId } from '../../paxos/ballot.js';
 import { isAlive, isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { nodeLabelIn, type RunFacts } from '../state/facts.js';
 import { lostVoteWarning } from '../parts/protocol-screen.js';
@@ -45,11 +46,19 @@ export const killNode = (node: NodeView): RequestCommand => ({
   undoableChange: undoableNodeStop(node, 'kill'),
 });
 
-export const restartNode = (node: NodeView, wipe: boolean, advice: string | null = null): ScreenCommand => ({
+const restartStateText = (wipe: boolean, { cluster }: RunFacts): string =>
+  wipe ? 'with an empty disk' : cluster.preset?.storage === 'memory' ? 'without its memory' : 'with its saved data';
+
+export const restartNode = (
+  node: NodeView,
+  facts: RunFacts,
+  wipe: boolean,
+  advice: string | null = null,
+): ScreenCommand => ({
   type: 'request',
   request: { type: 'restart', node: node.node, wipe },
   // Without advice, short enough to stand beside the keys at 80 columns, and leave the row above them in sight.
-  doneText: `${node.label} restarts with ${wipe ? 'an empty disk' : 'its saved data'}. ${advice ?? ''}`.trimEnd(),
+  doneText: `${node.label} restarts ${restartStateText(wipe, facts)}. ${advice ?? ''}`.trimEnd(),
   // The restart of a dead node with its data is no fault.
   ...((wipe || isAlive(node)) && {
     undoableChange: { type: 'final', text: `the ${wipe ? 'wipe' : 'restart'} of ${node.label}` },
@@ -192,8 +201,8 @@ function restartSelectedNode(state: State, facts: RunFacts, wipe: boolean): Tran
 }
 
 /** Says why it is unsafe to restart this node, or returns null. */
-export function restartDanger(node: NodeView, facts: RunFacts, wipe: boolean): string | null {
-  const reason = unsafeRestartReason(facts.cluster, node.node, wipe);
+export function restartDanger(node: NodeId, facts: RunFacts, wipe: boolean): string | null {
+  const reason = unsafeRestartReason(facts.cluster, node, wipe);
   return reason === null ? null : `This is unsafe. ${asSentence(reason)}`;
 }
 
@@ -202,8 +211,8 @@ export function restartDanger(node: NodeView, facts: RunFacts, wipe: boolean): s
  * nodes rely.
  */
 export function restartOrAsk(state: State, facts: RunFacts, node: NodeView, wipe: boolean): Transition {
-  const command = restartNode(node, wipe);
-  const danger = restartDanger(node, facts, wipe);
+  const command = restartNode(node, facts, wipe);
+  const danger = restartDanger(node.node, facts, wipe);
   if (!wipe && danger === null) return transitionTo(state, command);
   const how = wipe ? 'with its disk wiped' : 'without its memory';
   const outlook = wipeOutlook(node, facts);
