@@ -6,7 +6,7 @@ import { getOrAdd, keepNewest } from '../../collections/update.js';
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import type { StepRecord } from '../../schema/trace.js';
 import { forkInto } from './fork.js';
-import { readDisk } from './step-events.js';
+import { readDisk, readEffect } from './step-events.js';
 import { hasEffect } from './step.js';
 
 export type CastVote = { readonly decree: Decree; readonly proposal: Proposal };
@@ -31,7 +31,10 @@ export class CastVotes {
   /** The vote of the next step. It may repeat an earlier one. */
   voteOf(record: StepRecord): CastVote | null {
     for (const effect of record.effects) {
-      if (effect.type === 'persist' && effect.record.type === 'accepted') return effect.record;
+      if (effect.type === 'persist') {
+        const event = readEffect(effect);
+        if (event.type === 'accepted' && event.decree !== null) return event;
+      }
       if (effect.type !== 'send' || effect.message.type !== 'accepted') continue;
       const { decree, proposal } = effect.message;
       const promised = this.promises.get(decree)?.get(record.node);
