@@ -125,7 +125,7 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
   test('clicks lead through printed text, the tour and the results of a search', async () => {
     await use('small window');
     await page.load('#lecture', 'click here');
-    await page.click('click here', 'starts the tour', 'p propose', '[ok]', '] next task');
+    await page.click('click here', 'starts the tour', 'p propose', '[Oppenheimer]', '] next task');
     await page.see('Tour 2 of');
     await page.open('#ask why a majority', 'Ask:');
     await page.click('Why is a majority', '› Why is a majority');

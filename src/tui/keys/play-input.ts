@@ -18,6 +18,9 @@ import { withFreshRound } from '../../views/words/play-words.js';
 /** Names of films, one for each friend, which Enter alone proposes. */
 const exampleValues = ['Oppenheimer', 'Alien', 'Casablanca', 'Metropolis', 'Barbie', 'Jaws', 'Psycho', 'Vertigo'];
 
+export const exampleValueOf = ({ selected }: PlayView, { freshProposal }: PlayState): string =>
+  freshProposal?.value ?? exampleValues[selected.friends % exampleValues.length] ?? '';
+
 /** The prompts that differ in the playground. */
 export function playInputForms(
   inputLine: InputLine,
@@ -25,8 +28,7 @@ export function playInputForms(
   playState: PlayState,
 ): { readonly [purpose in InputPurpose]?: InputForm } {
   const proposer = playState.friends[playView.selected.friends]?.name ?? '';
-  const example =
-    playState.freshProposal?.value ?? exampleValues[playView.selected.friends % exampleValues.length] ?? '';
+  const example = exampleValueOf(playView, playState);
   const play = (command: string): ParsedCommand => parsedCommands({ type: 'play', command, inputLine });
   return {
     propose: {

@@ -5,6 +5,7 @@ import type { RunFacts } from '../state/facts.js';
 import { showCertificate } from './evidence-keys.js';
 import { exitRank, isNextTaskOffered, lessonRank } from './footer-keys.js';
 import { ask, type KeyRow, type KeySection, type Permission, quizFirstText } from './key-row.js';
+import { exampleValueOf } from './play-input.js';
 import { goHome, mayRestartRun, nextQuestionHint, openAdjacentTarget, startAgain } from './run-keys.js';
 import { type Direction, indexAfterMove, type MoveUnit } from '../state/list-window.js';
 import {
@@ -20,6 +21,7 @@ import {
   withFooterNotice,
   isDiagramShown,
   withPane,
+  withPromptFields,
   withoutPane,
 } from '../state/state.js';
 import { friendsAsDrawn } from '../screens/play-panes.js';
@@ -540,7 +542,7 @@ function goOn(state: State, at: PlayContext, { selectedRow }: RunFacts): Transit
     case 'timers':
       return playTextCommand(state, playView, playState.timers[playView.selected.timers]?.command);
     default:
-      return askForValue(state);
+      return askForValue(state, at);
   }
 }
 
@@ -579,8 +581,9 @@ function returnToEvent(state: State, { playView, playState }: PlayContext, event
       );
 }
 
-function askForValue(state: State): Transition {
-  return transitionTo(openInput(state, 'propose'));
+function askForValue(state: State, { playView, playState }: PlayContext): Transition {
+  const suggestions = [exampleValueOf(playView, playState)];
+  return withPromptFields(transitionTo(openInput(state, 'propose')), { suggestions });
 }
 
 /** Opens the diagram and gives it the focus, or closes it. */
