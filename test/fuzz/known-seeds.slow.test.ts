@@ -4,13 +4,15 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { repeatCommand } from '../../scripts/fuzz-turn.mjs';
 
-test('the seeds with which the fuzzer found failures pass', async () => {
-  const failures = JSON.parse(readFileSync(new URL('known-seeds.json', import.meta.url), 'utf8'));
-  for (const command of failures.map(repeatCommand)) {
+const failures = JSON.parse(readFileSync(new URL('known-seeds.json', import.meta.url), 'utf8'));
+
+// Each seed is a test of its own, so that the list can grow without reaching the time limit of one test.
+test.each<string>(failures.map(repeatCommand))(
+  'a seed with which the fuzzer found a failure passes: %s',
+  async (command) => {
     const env = { PAXOS_TUI_SUITE: undefined, FORCE_COLOR: undefined, NO_COLOR: '1' };
     const { exitCode, all } = await execa('sh', ['-c', command], { env, all: true, reject: false });
-    expect.soft(exitCode, `${command}\n${all}`).toBe(0);
-    if (exitCode === 0)
-      expect.soft(all, `${command} ran no test; correct its name in known-seeds.json`).toMatch(/Tests +\d+ passed/);
-  }
-});
+    expect(exitCode, all).toBe(0);
+    expect(all, 'no test ran; correct its name in known-seeds.json').toMatch(/Tests +\d+ passed/);
+  },
+);
