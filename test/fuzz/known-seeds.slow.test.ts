@@ -13,6 +13,6 @@ test.each<string>(failures.map(repeatCommand))(
     const env = { PAXOS_TUI_SUITE: undefined, FORCE_COLOR: undefined, NO_COLOR: '1' };
     const { exitCode, all } = await execa('sh', ['-c', command], { env, all: true, reject: false });
     expect(exitCode, all).toBe(0);
-    expect(all, 'no test ran; correct its name in known-seeds.json').toMatch(/Tests +\d+ passed/);
+    expect(all, 'the command ran no test; correct its name in known-seeds.json').toMatch(/Tests +\d+ passed/);
   },
 );
