@@ -6,12 +6,13 @@
 import { type Decree, decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
 import type { Preset } from '../../schema/preset.js';
-import type { ProcessEvent, ProcessRecord, TraceRecord } from '../../schema/trace.js';
+import type { ProcessEvent, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 import { haveSameItems } from '../../collections/same-items.js';
 import { keepNewest } from '../../collections/update.js';
 import { lacksRule } from '../cluster/lacks-rule.js';
 import { forkInto } from './fork.js';
 import { MemberLists } from './member-lists.js';
+import { StartDisks } from './start-disks.js';
 import { votersAmong, withVote, type ProposalVotes } from './decree-history.js';
 import { type CastVote, CastVotes, recoveredVotesOf } from './cast-votes.js';
 import { readEffect, recoveredSlotVotes, type StepEvent } from './step-events.js';
@@ -90,7 +91,7 @@ export class TurningPointFold implements TurningPoints {
   private hasSeveralDecrees = false;
   private leader: NodeId | null = null;
   private memberLists = new MemberLists(false);
-  private readonly disks = new Map<NodeId, string>();
+  private readonly disks = new StartDisks();
   private lacksRule = false;
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
   private readonly votes = new Map<Decree, readonly ProposalVotes[] | 'chosen'>();
@@ -122,7 +123,7 @@ export class TurningPointFold implements TurningPoints {
       const { node, input, effects, atMs } = record;
       // The trace may have missed the node's start, but a step proves that the node is running.
       if (!this.presence.has(node)) this.#setPresence(node, 'here', atMs);
-      if (input.type === 'boot' && input.disk !== undefined) this.disks.set(node, input.disk);
+      this.disks.fold(record);
       this.memberLists.fold(record);
       const vote = this.castVotes.voteOf(record);
       this.castVotes.fold(record);
@@ -133,8 +134,8 @@ export class TurningPointFold implements TurningPoints {
           this.#foldDecreeVote(node, stored, atMs);
       if (input.type === 'boot')
         for (const stored of recoveredSlotVotes(record, (slot) => this.votes.has(slot)))
-          this.#foldSlotVotes(node, stored, atMs);
-      for (const effect of effects) this.#foldEvent(node, readEffect(effect), atMs);
+          this.#foldSlotVotes(record, stored);
+      for (const effect of effects) this.#foldEvent(record, readEffect(effect));
     }
   }
 
@@ -156,8 +157,9 @@ export class TurningPointFold implements TurningPoints {
     this.#add({ type: 'presence' }, atMs);
   }
 
-  #foldEvent(node: NodeId, event: StepEvent, atMs: number): void {
-    if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(node, event, atMs);
+  #foldEvent(record: StepRecord, event: StepEvent): void {
+    const { node, atMs } = record;
+    if (event.type === 'accepted' && event.decree === null) this.#foldSlotVotes(record, event);
     else if (event.type === 'propose') this.#watchSlot(event.decree);
     else if (event.type === 'learned') this.#foldDecision(event.decree, event.proposal);
     else if (event.type === 'became-leader' && this.leader !== node) {
@@ -187,12 +189,14 @@ export class TurningPointFold implements TurningPoints {
     keepNewest(this.earlyDecisions.add(decisionKey(decree, proposal)), trackedDecreesMax);
   }
 
-  #foldSlotVotes(node: NodeId, event: StepEvent & { type: 'accepted' }, atMs: number): void {
+  #foldSlotVotes(record: StepRecord, event: StepEvent & { type: 'accepted' }): void {
+    const { node, atMs } = record;
+    const disk = this.disks.diskAt(record);
     const { ballot, first, values } = event;
     const chosen: ChosenValue[] = [];
     for (const [index, value] of values.entries()) {
       const decree = decreeNumber(first + index);
-      const quorum = this.#quorumForMember(node, decree);
+      const quorum = this.#quorumForMember(node, disk, decree);
       const voters = quorum === null ? null : this.#vote(node, decree, { ballot, value }, quorum);
       if (voters === null) continue;
       // A broken run may choose a second value.
@@ -208,9 +212,9 @@ export class TurningPointFold implements TurningPoints {
   }
 
   /** Returns the phase-2 quorum size for the slot. Returns null if `node` is not a member in that slot. */
-  #quorumForMember(node: NodeId, slot: number): number | null {
+  #quorumForMember(node: NodeId, disk: string | undefined, slot: number): number | null {
     const configuration = this.memberLists.at(slot);
-    const isMember = configuration?.members.some((each) => each.node === node && each.disk === this.disks.get(node));
+    const isMember = configuration?.members.some((each) => each.node === node && each.disk === disk);
     return configuration !== undefined && isMember ? configuration.quorums.phase2 : null;
   }
 

@@ -83,7 +83,11 @@ export class SlotEventsFold {
   /** Returns undefined for a member, and also if the records do not show the slot's members. */
   #outsiderReason(node: NodeId, disk: string | undefined, slot: number): DiscountReason | undefined {
     const configuration = this.#configurations.findLast(({ from }) => from <= slot);
-    return configuration && outsiderReason(configuration, { node, disk });
+    const reason = configuration && outsiderReason(configuration, { node, disk });
+    // All lists of a broadcast begin at slot 0, so the last may be a second cluster's, which names other disks.
+    const namesDisk = (list: MemberConfiguration): boolean =>
+      list.from === configuration?.from && outsiderReason(list, { node, disk }) === undefined;
+    return reason === 'lost-disk' && this.#configurations.some(namesDisk) ? undefined : reason;
   }
 
   promisesIn(): HighestPromises {
