@@ -76,6 +76,14 @@ const layouts: readonly (readonly [string, 0 | 1 | 2, { readonly [name: string]:
       ${deciding("typeof require === 'undefined' && typeof module === 'undefined' ? id : 0")}`,
     },
   ],
+  [
+    'JSON that is imported without an attribute',
+    1,
+    {
+      'main.ts': `import settings from './settings.json';\n${deciding('settings.isOwn ? id : 0')}`,
+      'settings.json': '{ "isOwn": true }',
+    },
+  ],
   ['an import by the paths of tsconfig.json', 2, { 'main.ts': `import '@/value';\n${deciding('1')}` }],
 ];
 
