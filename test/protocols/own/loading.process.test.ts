@@ -1,5 +1,6 @@
 /** Ordinary files load, or get a sentence; and old and new code do not mix. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -79,6 +80,25 @@ test('a later call of the library refuses an import that has changed, since it w
   expect(load()).toBe(load());
   writeFileSync(value, "export const value = 'new';");
   expect(load).toThrow('called-value.mjs has changed since it was loaded');
+});
+
+test.each([
+  ['uncached.mjs', 'export const value =', /has changed since it was loaded/],
+  ['uncached.cjs', 'exports.value =', /^new$/],
+])('%s is edited and deleted from the cache of require, and the old code is not used', (name, text, outcome) => {
+  const file = join(realpathSync(folder), name);
+  const load = () => {
+    try {
+      return Object(requireUserModule(file, () => {}).exports).value;
+    } catch (error) {
+      return String(error);
+    }
+  };
+  writeFileSync(file, `${text} 'old';`);
+  expect(load()).toBe('old');
+  writeFileSync(file, `${text} 'new';`);
+  delete createRequire(file).cache[file];
+  expect(load()).toMatch(outcome);
 });
 
 test('explore quotes a failed assertion as it is written', async () => {
