@@ -11,11 +11,18 @@ type Link = {
   readonly start: unknown;
   readonly port: MessagePort;
   readonly state: Int32Array;
+  /** Becomes 1 once the keeper runs. */
+  readonly keeperState: Int32Array;
 };
 
 /** The bits of `Link.state`. */
 const hasReplied = 1;
 const hasEnded = 2;
+
+const keeperLimitMs = 10_000;
+const noKeeperText =
+  `no thread for a fresh copy has started within ${keeperLimitMs / 1000} s; ` +
+  'a file that --require or --import loads must also run in a thread';
 
 /** A file could not inherit `--input-type`, and `eval` would add globals such as `require`, which the user's code sees. */
 const urlOf = (program: string): string => `data:text/javascript,${encodeURIComponent(program)}`;
@@ -39,6 +46,8 @@ process.on('exit', () => {
   Atomics.or(link.state, 0, ${hasEnded});
   Atomics.notify(link.state, 0);
 });
+Atomics.store(link.keeperState, 0, 1);
+Atomics.notify(link.keeperState, 0);
 new Worker(new URL(${JSON.stringify(threadUrl)}), { workerData: link, transferList: [link.port] });`);
 
 /** Arguments and results are copied by `structuredClone`. An error in the thread is thrown again, with its message. */
@@ -47,15 +56,23 @@ export class ServingThread<Service> {
   readonly #calls = new MessageChannel();
   readonly #errors = new MessageChannel();
   readonly #state = new Int32Array(new SharedArrayBuffer(4));
+  readonly #keeperState = new Int32Array(new SharedArrayBuffer(4));
   #isStarted = false;
   #endText: string | null = null;
 
   /** `script` is a CommonJS file that calls `serve`, which gets `start`. */
   constructor(script: string, start: unknown) {
     const [port, errors] = [this.#calls.port2, this.#errors.port2];
-    const link: Link = { script, words: process.argv.slice(2), start, port, state: this.#state };
+    const words = process.argv.slice(2);
+    const link: Link = { script, words, start, port, state: this.#state, keeperState: this.#keeperState };
     this.#keeper = new Worker(new URL(keeperUrl), { workerData: { link, errors }, transferList: [port, errors] });
     this.#keeper.unref();
+    // A file that `--require` or `--import` loads may throw in a thread, before the keeper runs.
+    this.#keeper.on('error', (error) => {
+      this.#endText ??= errorMessageOf(error);
+      Atomics.or(this.#state, 0, hasEnded);
+      Atomics.notify(this.#state, 0);
+    });
   }
 
   /** Waits without blocking. Resolves to whether the thread has started, or failed to, in time. */
@@ -68,6 +85,8 @@ export class ServingThread<Service> {
 
   /** The first call waits for the start, and throws what has prevented it. */
   call<Name extends keyof Service & string>(name: Name, ...given: GivenTo<Service[Name]>): ResultOf<Service[Name]> {
+    if (this.#endText === null && Atomics.wait(this.#keeperState, 0, 0, keeperLimitMs) === 'timed-out')
+      throw new Error(noKeeperText);
     if (!this.#isStarted) this.#receive();
     this.#isStarted = true;
     this.#calls.port1.postMessage({ name, given } satisfies Call);

@@ -62,14 +62,14 @@ export function confirmShrunk(
 ): { readonly run: ProtocolRun; readonly shrunk: ShrunkRun | null } {
   const isUnsafe = (run.verdict.violations[0]?.property ?? 'progress') !== 'progress';
   if (shrunk === null || shrunk.run === run || !isUnsafe) return { run, shrunk };
-  const { records, faults } = shrunk.run;
+  const { records, faults, states } = shrunk.run;
   const copy = inCopy('replayShrunk', seed, { records, faults }, shrunk.isByHand);
   if (!copy.ok || copy.hasReadOutside) return { run, shrunk };
   if (!violatesAlike(protocol, run.verdict, copy.run.verdict))
     return { run: { ...run, warnings: [...run.warnings, notShrunkWarning] }, shrunk: null };
   // A failed `assert` quotes its code, which `explore` has changed.
   const isToldAlike = evidenceTextOf(shrunk.run) === evidenceTextOf(copy.run);
-  return { run, shrunk: isToldAlike ? shrunk : { ...shrunk, run: { ...copy.run, faults } } };
+  return { run, shrunk: isToldAlike ? shrunk : { ...shrunk, run: { ...copy.run, faults, states } } };
 }
 
 const evidenceTextOf = ({ verdict }: ProtocolRun): string =>

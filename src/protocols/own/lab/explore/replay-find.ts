@@ -16,7 +16,7 @@ import type { StageOptions } from '../stage.js';
 import { bodyOf } from '../steps.js';
 import { type ClientMove, doClientsWait } from './client-states.js';
 import type { ClusterMove, Echo, NodeMove } from './cluster-space.js';
-import type { SentInput } from './node-graph.js';
+import type { Local, SentInput } from './node-graph.js';
 
 /** `setup` has the run's random numbers, for those who shrink it. */
 export type ReplayedFind = {
@@ -42,7 +42,7 @@ const attemptsMax = 20;
 
 /** Returns a run that violates a property or cannot be judged, or null if the stage has no such run with these moves. */
 export function replayFind(setup: ProtocolSetup, allMoves: readonly ClusterMove[]): ReplayedFind | null {
-  const moves = withoutOrigins(withoutUnusedEchoes(allMoves));
+  const moves = withoutGraph(withoutUnusedEchoes(allMoves));
   // Deliveries that take no time cannot be shrunk as well, but a short timer may need them.
   for (const moveMs of [1, 0]) {
     const earliestMs = new Map<ClusterMove, number>();
@@ -74,13 +74,13 @@ function withoutUnusedEchoes(moves: readonly ClusterMove[]): readonly ClusterMov
   return moves.toReversed().filter(isKept).reverse();
 }
 
-/** A state names the step that reached it, and so on back to the start. That chain may be too long to be copied. */
-function withoutOrigins(moves: readonly ClusterMove[]): readonly ClusterMove[] {
+/** A state names the steps that reach and leave it, and so the whole graph, which may be too deep to be copied. */
+function withoutGraph(moves: readonly ClusterMove[]): readonly ClusterMove[] {
+  const alone = (state: Local): Local => ({ ...state, origin: null, reactions: [] });
   const cut = (move: ClusterMove): ClusterMove => {
     if (!('reaction' in move)) return move;
     const { source, target } = move.reaction;
-    const states = { source: { ...source, origin: null }, target: { ...target, origin: null } };
-    return { ...move, reaction: { ...move.reaction, ...states } };
+    return { ...move, reaction: { ...move.reaction, source: alone(source), target: alone(target) } };
   };
   const cuts = new Map<ClusterMove, ClusterMove>();
   return moves.map((move) => getOrAdd(cuts, move, () => cut(move)));
