@@ -51,7 +51,9 @@ const load: LoadHookSync = (url, context, next) => {
   if (reader === undefined) return next(url, context);
   const file = reader.sourceOf(fileURLToPath(url));
   const { instrument } = reader;
-  if (instrument === undefined && isLeftToNode(file)) return next(url, context);
+  // TypeScript lets an import of JSON leave out its attribute, and Node.js does not.
+  const attribute = file.path.endsWith('.json') && { importAttributes: { type: 'json' } };
+  if (instrument === undefined && isLeftToNode(file)) return next(url, { ...context, ...attribute });
   const { format, source } = runnableOf(file);
   return { format, source: format === 'json' ? source : (instrument?.(source) ?? source), shortCircuit: true };
 };

@@ -101,6 +101,17 @@ test.each([
   expect(load()).toMatch(outcome);
 });
 
+test("the caller's own require gets a JSON file as it is now", () => {
+  const [main, settings] = [join(realpathSync(folder), 'set.cts'), join(realpathSync(folder), 'settings.json')];
+  const require = createRequire(main);
+  writeFileSync(main, "exports.value = require('./settings.json');");
+  writeFileSync(settings, '"old"');
+  expect(requireUserModule(main, () => {}).exports).toEqual({ value: 'old' });
+  writeFileSync(settings, '"new"');
+  delete require.cache[settings];
+  expect(require(settings)).toBe('new');
+});
+
 test('explore quotes a failed assertion as it is written', async () => {
   const assertion = 'assert([2].every((limit) => this.count < limit))';
   writeFileSync(
