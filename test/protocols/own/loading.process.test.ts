@@ -101,6 +101,19 @@ test.each([
   expect(load()).toMatch(outcome);
 });
 
+test('an ES module is refused if only the caller has loaded its edited import again', () => {
+  const [main, value] = [join(realpathSync(folder), 'keeps.mjs'), join(realpathSync(folder), 'kept.cjs')];
+  const require = createRequire(main);
+  const load = () => requireUserModule(main, () => {}).exports;
+  writeFileSync(main, "export { value } from './kept.cjs';");
+  writeFileSync(value, "exports.value = 'old';");
+  load();
+  writeFileSync(value, "exports.value = 'new';");
+  delete require.cache[value];
+  expect(require(value).value).toBe('new');
+  expect(load).toThrow('kept.cjs has changed since it was loaded');
+});
+
 test("the caller's own require gets a JSON file as it is now", () => {
   const [main, settings] = [join(realpathSync(folder), 'set.cts'), join(realpathSync(folder), 'settings.json')];
   const require = createRequire(main);
