@@ -1,4 +1,5 @@
 /** A vote that a member has cast on its own disk counts, whatever later runs on other disks. */
+// @module-tag slow
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,13 +15,13 @@ async function recorded(preset: string, seed: string) {
   return { file, stdout };
 }
 
-test("a second cluster's list of members does not discount the votes of the first", { tags: 'slow' }, async () => {
+test("a second cluster's list of members does not discount the votes of the first", async () => {
   const { file, stdout } = await recorded('multicast', '177');
   expect(stdout).toContain('a second cluster was founded');
   expect((await runHere('why', file, '0')).stdout).toMatch(/^"v6" was chosen in slot 0/);
 });
 
-test('the diagram counts the votes of a node that has been started a second time', { tags: 'slow' }, async () => {
+test('the diagram counts the votes of a node that has been started a second time', async () => {
   const { file, stdout } = await recorded('replicas', '6');
   expect(stdout).toContain('r1 ran as two processes');
   expect((await runHere('export', file, '--as', 'text')).stdout).toContain('slot 2 is CHOSEN: r0 and r1');
