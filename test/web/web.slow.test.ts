@@ -213,14 +213,18 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await page.see('leave the terminal');
   });
 
-  /** Commands that the prompt takes one after the other, in a run of replicas. */
+  /**
+   * Commands that the prompt takes one after the other, in a run of replicas that holds messages. The clock is stopped
+   * first, because the answer to a command depends on the run: `spare` is refused if its node has crashed meanwhile.
+   */
   const commandsInRun = [
+    ...['stop clock', 'hold nothing', 'release all'],
     ...['kill r2', 'restart r2', 'stop r1', 'wipe r1', 'pause r0', 'resume r0', 'loss 5%', 'burst 5%', 'undo'],
     ...['delay 8-12ms', 'duplicate 5%', 'reorder 5%', 'cut r2', 'mend all', 'partition r0 r1 | r2', 'heal'],
-    ...['hold', 'hold nothing', 'release all', 'crash r2 before-send promise', 'spare r2', 'slow-disk r0 5ms'],
+    ...['crash r2 before-send promise', 'spare r2', 'slow-disk r0 5ms'],
     ...['lie r0', 'honest r0', 'heal all', 'pace fast', 'propose put a 1', 'members remove r2', 'load 5', 'load off'],
     ...['slots', 'slot 0', 'filter r0', 'search r0', 'level debug', 'goto slot 0', 'event 20', 'time 0.01s'],
-    ...['step', 'back', 'now', 'run', 'copy', 'event 20', 'branch'],
+    ...['step', 'back', 'now', 'copy', 'event 20', 'branch', 'run'],
   ];
 
   /** Commands that open something, save or refuse. Each is typed into a fresh run3. */
@@ -256,6 +260,8 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
 
   test('the prompt takes the commands of a run', async () => {
     await page.open('#replicas --pace fast', 'DECIDED');
+    await page.enter(':', 'hold');
+    await page.see(/\d held/);
     await page.press(':');
     for (const [index, command] of commandsInRun.entries()) {
       await page.enter('Control+u', command);
