@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { type ConversionConfig, toJsonSchema } from '@valibot/to-json-schema';
 import { describe, expect, test } from 'vitest';
-import { traceRecordSchema } from '../src/schema/parse/trace-parser.js';
+import { effectSchema, traceRecordSchema } from '../src/schema/parse/trace-parser.js';
 import { presetShape } from '../src/preset/kind.js';
 
 const fileOf = (name: string) => fileURLToPath(new URL(`../schemas/${name}.schema.json`, import.meta.url));
@@ -29,7 +29,7 @@ describe('a preset, for editors', () => {
 
 describe('a record of the trace, for those who write or read one', () => {
   test('schemas/trace.schema.json is what the parser checks', async () => {
-    const schema = toJsonSchema(traceRecordSchema, options);
+    const schema = toJsonSchema(traceRecordSchema, { ...options, definitions: { effect: effectSchema } });
     await expect(textOf(schema, 'src/schema/parse/trace-parser.ts')).toMatchFileSnapshot(fileOf('trace'));
   });
 });

@@ -5,6 +5,7 @@
 import { pushAll } from '../collections/long-lists.js';
 import { type Ballot, type Slot, higherBallot } from '../paxos/ballot.js';
 import { compareBallots } from '../paxos/ballot.js';
+import type { StepOutcome } from '../paxos/cut-step.js';
 import type { Effect, Input, PersistRecord } from '../paxos/effect.js';
 import { digestOfText } from '../paxos/encoding/digest.js';
 import type { ProtocolEvent } from './trace.js';
@@ -16,7 +17,11 @@ import type { ProtocolEvent } from './trace.js';
 const digestsPerEventMax = 64;
 
 /** Appends a step's protocol events, if any, to `facts`. A promise or vote becomes an event only once it is durable. */
-export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effects: readonly Effect[]): void {
+export function appendProtocolEvents(
+  facts: ProtocolEvent[],
+  input: Input,
+  { effects, cutOff = [] }: StepOutcome,
+): void {
   const booted = input.type === 'boot' ? bootedEvent(input) : null;
   if (booted !== null) pushAll(facts, [booted, ...recoveredAcceptedEvents(input)]);
   for (const effect of effects) {
@@ -28,6 +33,8 @@ export function appendProtocolEvents(facts: ProtocolEvent[], input: Input, effec
     if (joined === null) facts.push(fact);
     else facts[facts.length - 1] = joined;
   }
+  for (const effect of cutOff)
+    if (effect.type === 'snapshot') facts.push({ type: 'saved-snapshot', end: effect.decree });
 }
 
 /** Returns the protocol event that the effect stands for, or null if there is none. */

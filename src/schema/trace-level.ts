@@ -87,7 +87,7 @@ export function createTraceReducer(
       else {
         counter.countStep(report.input, report.effects, atMs);
         if (facts.length === 0) heldSinceMs = atMs;
-        if (level === 'decisions') appendProtocolEvents(facts, report.input, report.effects);
+        if (level === 'decisions') appendProtocolEvents(facts, report.input, report);
         // Without counts that show the new work, the run would seem to be done.
         if (report.input.type === 'load' || takesTypedRequest(report)) emitCounts();
       }

@@ -100,7 +100,7 @@ describe('a worker', () => {
     expect(exit.lastWords).toBe(`planned crash: ${crash.point} of ${crash.on} ${crash.nth}\n`);
   });
 
-  test('reports the steps before a planned crash, but not the one that it cuts short', async () => {
+  test('reports the steps before a planned crash, and the one that it cuts short', async () => {
     const crash = { node: nodeId(1), point: 'before-send', on: 'promise', nth: 4 } as const;
     const { worker, visit } = await stand.booted({ crashes: [crash] });
     await stand.impostor.send(visit, prepare(4));
@@ -110,7 +110,9 @@ describe('a worker', () => {
     for (let repeat = 0; repeat < 3; repeat++) await stand.impostor.send(visit, prepare(4));
     worker.process.kill('SIGCONT');
     await visit.closed;
-    expect(visit.records.filter(isStepOf('prepare'))).toHaveLength(3);
+    const sent = { effects: expect.arrayContaining([expect.objectContaining({ type: 'send' })]) };
+    const unsent = { effects: [], cutOff: [{ type: 'send', message: { type: 'promise' } }] };
+    expect(visit.records.filter(isStepOf('prepare'))).toMatchObject([sent, sent, sent, unsent]);
   });
 });
 

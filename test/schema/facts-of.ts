@@ -5,6 +5,6 @@ import type { ProtocolEvent } from '../../src/schema/trace.js';
 
 export function factsOf(input: Input, effects: readonly Effect[]): readonly ProtocolEvent[] {
   const facts: ProtocolEvent[] = [];
-  appendProtocolEvents(facts, input, effects);
+  appendProtocolEvents(facts, input, { effects });
   return facts;
 }

@@ -21,7 +21,7 @@ import { pushAll } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
-import type { NodeRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { NodeRecord, ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
 
 export type CausalOrderListener = {
   /**
@@ -59,7 +59,7 @@ type IncarnationRecords = {
   isGivenUp: boolean;
   /** We have given up on the steps below this one, and passed on records that depend on them. */
   givenUpBelow: number;
-  /** Whether the process ended gracefully, after it had reported everything. */
+  /** Whether the process has ended, and had reported everything. */
   isFullyReported: boolean;
   /**
    * Whether the listener has already received a record from a newer incarnation of this node. If so, we drop any record
@@ -174,7 +174,7 @@ export class CausalOrder {
     } else if (event.type === 'exited' || event.type === 'not-reporting') {
       const stream = this.#stream(subject, subjectIncarnation);
       stream.hasProcessEnded = true;
-      stream.isFullyReported = event.type === 'exited' ? event.code === 0 : event.how === 'left';
+      stream.isFullyReported = hasReportedAll(event);
       this.#recheckWaiters(stream);
     }
   }
@@ -399,6 +399,10 @@ export class CausalOrder {
     return stream;
   }
 }
+
+/** Whether a process had reported all its steps when it ended. One that ends cleanly always has. */
+export const hasReportedAll = (end: Extract<ProcessEvent, { type: 'exited' | 'not-reporting' }>): boolean =>
+  end.type === 'exited' ? end.code === 0 || end.isFullyReported === true : end.how === 'left';
 
 const mayDeliverMore = ({ hasProcessEnded, isGivenUp, queue, queueHead }: IncarnationRecords): boolean =>
   queueHead < queue.length || !(hasProcessEnded || isGivenUp);

@@ -22,6 +22,7 @@ import type {
 } from '../../schema/trace.js';
 import { SlotSkips, skipText } from '../../views/plan/skipped-slot.js';
 import { createEventLog } from '../../views/sentences/event-log.js';
+import { unsentSentences } from '../../views/sentences/unsent-sentences.js';
 import { printable } from '../../views/words/printable.js';
 import {
   datagramRefusalWords,
@@ -119,11 +120,18 @@ class TextTrafficFormatter implements TrafficFormatter {
     if (own !== undefined && own.cause !== null) lines.unshift(this.#line(record, this.#names.label(node), own.cause));
     for (const copy of sentCopiesOf(record))
       if (this.#sent.add(copy).end === 'no receiver') pushAll(lines, this.#noReceiverLines(record, copy));
+    if (record.cutOff !== undefined) pushAll(lines, this.#unsentLines(record));
     if (input.type !== 'message' || cause === null || isHeartbeat(input.message)) return lines;
     const place = `${messageKeyText(cause)} ${node}`;
     const note = own?.arrival ?? this.#notes.get(place) ?? '';
     this.#notes.delete(place); // A duplicate of the message must not repeat the note (", late by 30 ms").
     return [this.#line(record, this.#route(cause, node), `${this.#describe(input.message)}${note}`), ...lines];
+  }
+
+  #unsentLines(record: StepRecord): readonly string[] {
+    const { label, ballotText } = this.#names;
+    const sentences = unsentSentences(record, { label, ballotText, textOf: this.#textOf });
+    return sentences.map(({ text }) => this.#line(record, label(record.node), text));
   }
 
   #noReceiverLines(record: TraceRecord, { key, to, message }: SentCopy): readonly string[] {

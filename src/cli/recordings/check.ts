@@ -3,6 +3,7 @@ import { createJudge } from '../../checker/judge.js';
 import { allNodes, wordingOf } from '../../paxos/configuration.js';
 import { notationOf } from '../../protocols/scenarios.js';
 import { protocolCodeDigest } from '../../schema/core-name.js';
+import { intendedEffects } from '../../paxos/cut-step.js';
 import type { Effect } from '../../paxos/effect.js';
 import { canRepeatSteps, createMachine } from '../../protocols/machines.js';
 import type { RunStartRecord, TraceRecord } from '../../schema/trace.js';
@@ -106,7 +107,7 @@ function replayFindingOf({ core, preset: { configuration } }: RunStartRecord, fo
   const { comparedSteps, skippedSteps, difference } = found;
   const isSame = core !== undefined && core === protocolCodeDigest;
   if (difference === null) return { isSame, steps: comparedSteps, skipped: skippedSteps, difference };
-  const { node, incarnation, sequence, atMs, effects: recorded } = difference.record;
+  const { node, incarnation, sequence, atMs } = difference.record;
   const names = notationOf(configuration);
   const words = (effects: readonly Effect[]): readonly string[] =>
     effects.length === 0 ? ['(nothing)'] : effects.map((effect) => describeEffect(node, effect, names));
@@ -116,7 +117,7 @@ function replayFindingOf({ core, preset: { configuration } }: RunStartRecord, fo
     isSame,
     steps: comparedSteps,
     skipped: skippedSteps,
-    difference: { ...where, recorded: words(recorded), now },
+    difference: { ...where, recorded: words(intendedEffects(difference.record)), now },
   };
 }
 

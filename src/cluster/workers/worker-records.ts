@@ -87,6 +87,11 @@ export class WorkerRecords {
     return this.#isNotResponding;
   }
 
+  /** Whether each record that the worker had made by its latest flush has arrived. */
+  get isComplete(): boolean {
+    return !this.#missesRecords && this.options.dueCount() === this.#nextSequence;
+  }
+
   /** An open call may be lost with the previous link, so it is made again. */
   attachLink(link: WorkerLink): void {
     if (this.#silenceMs >= silenceMaxMs) this.noteSignOfLife();

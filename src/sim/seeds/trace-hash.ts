@@ -27,11 +27,16 @@ export function createTraceHash(): TraceHash {
   };
 }
 
-/** Removes the build id (`core`), the preset's folder, captions and replaced title, and printed lines: none makes it another run. */
+/**
+ * Removes the build id (`core`), the preset's folder, captions and replaced title, printed lines, and what a crash has
+ * cut off: none makes it another run.
+ */
 function withoutCircumstances(record: TraceRecord): TraceRecord {
   if (record.kind === 'step') {
     const effects = withoutPrints(record.effects);
-    return effects === record.effects ? record : { ...record, effects };
+    if (effects === record.effects && record.cutOff === undefined) return record;
+    const { cutOff: _cutOff, ...done } = record;
+    return { ...done, effects };
   }
   if (record.kind !== 'run') return record;
   const { core: _core, ...rest } = record;

@@ -6,6 +6,7 @@
  */
 import type { Ballot, Decree, NodeId } from '../../paxos/ballot.js';
 import { multicastGroupOf } from '../../paxos/configuration.js';
+import { intendedEffects } from '../../paxos/cut-step.js';
 import type { ClusterLayout } from '../../paxos/layout.js';
 import {
   type Effect,
@@ -78,7 +79,8 @@ class TraceReader {
   readCommands(trace: readonly TraceRecord[]): readonly ManualCommand[] {
     for (const record of trace) {
       if (record.kind === 'process') this.#process(record.subject, record.event);
-      if (record.kind === 'step') this.#stepWithOrigin(record);
+      // A script has only whole steps. What a crash has cut off is then simply never delivered.
+      if (record.kind === 'step') this.#stepWithOrigin({ ...record, effects: intendedEffects(record) });
       if (record.kind === 'decree' && this.selection.decree === null) {
         this.#addCommand({ type: 'open-decree', decree: record.decree }, null);
       }

@@ -36,10 +36,10 @@ export class PlanSentences {
   }
 
   /** Describes a node's planned crash. Call it before `fold` gets the exit. */
-  crashText(node: NodeId, crashPoint: string): string {
-    // A correct worker takes the record of the interrupted step with it, so its last step in the log was sent in full.
-    const showsLastStep = isSimulatedRun(this.run) || lacksRule(this.run.preset);
-    return crashedText(crashPoint, { plan: this.crashPlans.get(node), showsLastStep });
+  crashText(node: NodeId, crashPoint: string, { isFullyReported }: { readonly isFullyReported?: true }): string {
+    // Up to 3.2.0, a simulation or a broken version recorded the interrupted step as if all its messages had left.
+    const showsUnsent = isFullyReported !== true && (isSimulatedRun(this.run) || lacksRule(this.run.preset));
+    return crashedText(crashPoint, { plan: this.crashPlans.get(node), showsUnsent });
   }
 
   fork(): PlanSentences {

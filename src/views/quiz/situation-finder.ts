@@ -34,7 +34,9 @@ export function createSituationFinder(
     const isNext = known?.incarnation === incarnation && sequence === known.sequence + 1;
     const read = isNext ? known.read : createReader(configuration, known === undefined ? members : []);
     processes.set(node, { incarnation, sequence, read });
-    return record.kind === 'step' ? read(record).map((situation) => ({ event, step: record, situation })) : [];
+    // A step that a crash has cut shows only a part of the node's move.
+    if (record.kind !== 'step' || record.cutOff !== undefined) return [];
+    return read(record).map((situation) => ({ event, step: record, situation }));
   };
 }
 

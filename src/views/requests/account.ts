@@ -11,6 +11,7 @@
  * Each node's records must come in order, but those of different nodes need not.
  */
 import type { Decree, NodeId, Proposal } from '../../paxos/ballot.js';
+import { hasOnlyWritten } from '../../paxos/cut-step.js';
 import type { Effect, Input } from '../../paxos/effect.js';
 import { protocolLayouts, protocolOf } from '../../protocols/layouts.js';
 import { typedRequestId } from '../../schema/session.js';
@@ -155,7 +156,8 @@ export class RequestAccount implements RequestsView {
     const { node, input, effects, atMs } = record;
     if (input.type === 'boot') this.#start(node, input.incarnation, atMs);
     // A client that knows the decision already does not decide again.
-    if (input.type === 'message' && input.message.type === 'decision') this.#decide(input.message, record);
+    if (input.type === 'message' && input.message.type === 'decision' && !hasOnlyWritten(record))
+      this.#decide(input.message, record);
     if (input.type === 'propose' && !hasEffect(record, 'ignored') && !hasEffect(record, 'submit'))
       this.#give(input.value, record);
     for (const effect of effects) this.#foldEffect(effect, record);

@@ -19,7 +19,7 @@ export type ProcessContext = {
   /** Whether the log has said that the node is killed or stopped. */
   isEnding(node: NodeId): boolean;
   pace(): PaceName;
-  crashText(node: NodeId, crashPoint: string): string;
+  crashText(node: NodeId, crashPoint: string, exit: ExitEvent): string;
 };
 
 export function processSentence(
@@ -53,7 +53,8 @@ export function processSentence(
       return event.isShutdown === true ? sentence : fault(sentence);
     }
     case 'exited': {
-      if (event.crashPoint !== null) return fault(standingAlone(warning(context.crashText(subject, event.crashPoint))));
+      if (event.crashPoint !== null)
+        return fault(standingAlone(warning(context.crashText(subject, event.crashPoint, event))));
       if (event.expected) {
         const text = `has ended (${formatExit(event)})`;
         if (!context.isEnding(subject)) return fault(info(text));

@@ -13,6 +13,7 @@ import {
   type Proposal,
 } from '../../paxos/ballot.js';
 import { singleDecreeQuorums } from '../../paxos/configuration.js';
+import { hasOnlyWritten } from '../../paxos/cut-step.js';
 import type { QuorumSizes } from '../../paxos/quorum.js';
 import type { Preset } from '../../schema/preset.js';
 import type { StepRecord } from '../../schema/trace.js';
@@ -104,9 +105,10 @@ export class DecreeReferee {
   }
 
   /** The node after it has received the step's message. */
-  #beforeEffects({ node, input }: StepRecord, decree: Decree): Participant {
+  #beforeEffects(record: StepRecord, decree: Decree): Participant {
+    const { node, input } = record;
     const self = this.#participant(node, decree);
-    if (input.type !== 'message') return self;
+    if (input.type !== 'message' || hasOnlyWritten(record)) return self;
     const { from, message } = input;
     if (message.type === 'accepted')
       return { ...self, receivedVotes: withVote(self.receivedVotes, from, message.proposal) };
@@ -153,7 +155,9 @@ export class DecreeReferee {
   }
 
   #judgeOffer(record: StepRecord, decree: Decree, self: Participant): Offer | null {
-    const proposal = findSentMessage(record, 'accept')?.proposal;
+    // A crash may come between the choice of a value and its first message.
+    const proposal = (findSentMessage(record, 'accept') ?? record.effects.find((effect) => effect.type === 'propose'))
+      ?.proposal;
     if (proposal === undefined) return null;
     const isOfBallot = isSameBallot(proposal.ballot, self.ballot);
     const { promisers, reports, proposal: first } = isOfBallot ? self : noKnowledge;

@@ -12,6 +12,7 @@ import {
   decreeNumber,
 } from '../../paxos/ballot.js';
 import { ballotFormatterOf } from '../../paxos/configuration.js';
+import { intendedEffects } from '../../paxos/cut-step.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
 import type { Message } from '../../paxos/message.js';
 import type { ProcessRecord, RefusedDatagramRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
@@ -335,9 +336,10 @@ class LateLogMessages {
   }
 
   /** Returns the reason why the message came too late, or null if it may still matter. */
-  lateMessageReason({ node, effects }: StepRecord, message: Message, ballotText: BallotFormatter): string | null {
+  lateMessageReason(step: StepRecord, message: Message, ballotText: BallotFormatter): string | null {
+    const { node } = step;
     if (message.type === 'client-reply') {
-      return effects.some(({ type }) => type === 'respond') ? null : 'the request was already answered';
+      return intendedEffects(step).some(({ type }) => type === 'respond') ? null : 'the request was already answered';
     }
     const ballot = answeredLogBallot(message);
     const own = this.own.get(node);

@@ -1,5 +1,6 @@
 /** What one node has counted, proposed, voted for and learned lately. A restart leaves only what is on its disk. */
 import { type Ballot, compareBallots, type Decree, type NodeId, type Proposal } from '../../paxos/ballot.js';
+import { hasOnlyWritten } from '../../paxos/cut-step.js';
 import { digestOfText } from '../../paxos/encoding/digest.js';
 import type { Message } from '../../paxos/message.js';
 import type { ProtocolEventsRecord, StepRecord } from '../../schema/trace.js';
@@ -61,7 +62,8 @@ export class NodeProgress {
       Object.assign(this, new NodeProgress());
       for (const event of readDisk(input.recovered)) this.#foldEvent(event, atMs);
     }
-    if (input.type === 'message' && !hasEffect(record, 'ignored')) this.#count(input.message, input.from);
+    if (input.type === 'message' && !hasEffect(record, 'ignored') && !hasOnlyWritten(record))
+      this.#count(input.message, input.from);
     for (const effect of effects) this.#foldEvent(readEffect(effect), atMs);
   }
 

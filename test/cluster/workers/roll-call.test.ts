@@ -68,6 +68,16 @@ test.each([
   expect(send).toHaveBeenCalledTimes(calls);
 });
 
+test.each([
+  [[0, 1], true],
+  [[0], false],
+  [[1], false],
+])('with %j of its two records, a worker has reported everything: %s', (sequences, isComplete) => {
+  const { silent } = start({ dueCount: () => 2 });
+  for (const sequence of sequences) silent.add([{ sequence, atMs: Date.now() } as never], ['']);
+  expect(silent.isComplete).toBe(isComplete);
+});
+
 test('a worker that hangs is waited for once, and again after it has answered', () => {
   const { passed, report, answer } = start();
   report('a');

@@ -122,6 +122,20 @@ describe('the checker counts as the recount does', () => {
   });
 });
 
+/** Makes a planned crash after a write look like a kill that has come before the step's record has left. */
+function withStepsLost(trace: readonly TraceRecord[]): readonly TraceRecord[] {
+  const cut = trace.find((record) => record.kind === 'step' && record.cutOff !== undefined);
+  return trace.flatMap((record) => {
+    if (record.kind === 'process' && record.event.type === 'exited') {
+      const { isFullyReported: _, ...event } = record.event;
+      return { ...record, event };
+    }
+    const isLost =
+      record.node === cut?.node && record.incarnation === cut.incarnation && record.sequence >= cut.sequence;
+    return isLost ? [] : record;
+  });
+}
+
 test.for([
   [
     'a vote is feigned, and later cast',
@@ -145,14 +159,15 @@ test.for([
   const proposing = 'propose c6 value=x to=p0; deliver c6->p0; deliver p0->a2; deliver p0->a4; deliver all promise';
   const replay = replayScenario(`format 2; ${cluster}; ${proposing}; ${steps}`.replaceAll('; ', '\n'), createMachine);
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+  const trace = withStepsLost(replay.trace);
   const history = new DecreeHistory();
   const turns = new TurningPointFold(Infinity);
-  for (const record of replay.trace) {
+  for (const record of trace) {
     turns.fold(record);
     if (record.kind === 'step') history.fold(record, 2);
   }
   expect({
-    differences: differencesIn(replay.trace),
+    differences: differencesIn(trace),
     history: history.summaryOf(decreeNumber(0)).chosenValues,
     turns: turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? change.proposal.value : [])),
   }).toEqual({ differences: [], history: ['x'], turns: ['x'] });
@@ -168,11 +183,12 @@ test.for([
   const scenario = `format 2; cluster replicas=5 clients=1 app=kv; ${crash}; ${proposing}; ${steps}`;
   const replay = replayScenario(scenario.replaceAll('; ', '\n'), createMachine);
   if (!replay.ok) throw new Error(`line ${replay.line}: ${replay.reason}`);
+  const trace = withStepsLost(replay.trace);
   const slots = createSlotsView(100);
   const turns = new TurningPointFold(Infinity);
-  for (const record of replay.trace) for (const view of [slots, turns]) view.fold(record);
+  for (const record of trace) for (const view of [slots, turns]) view.fold(record);
   expect({
-    differences: differencesIn(replay.trace),
+    differences: differencesIn(trace),
     slots: slots.slotAt(0)?.proposals.map(acceptedBy),
     turns: turns.turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? [change.voters.toSorted()] : [])),
   }).toEqual({ differences: [], slots: [[0, 1, 2]], turns: [[0, 1, 2]] });

@@ -23,13 +23,11 @@ async function linesOf(name: string, pattern: RegExp, overrides: readonly string
   return newsOf(await recordsOf(name, { untilMs, overrides })).filter((line) => pattern.test(line));
 }
 
-const cutShort = ', so its last step was not fully sent';
-
 describe('the line of a planned crash', () => {
   test.each([
-    ['proposer-0-fails-before', [], `r0 crashed as planned, just before sending its 1st accept message${cutShort}`],
-    ['crash-phase-1', [], `p1 crashed as planned, just before sending its 1st prepare message${cutShort}`],
-    ['skip-slot', [], `r0 crashed as planned, just before sending its 6th accept message${cutShort}`],
+    ['proposer-0-fails-before', [], `r0 crashed as planned, just before sending its 1st accept message`],
+    ['crash-phase-1', [], `p1 crashed as planned, just before sending its 1st prepare message`],
+    ['skip-slot', [], `r0 crashed as planned, just before sending its 6th accept message`],
     [
       'skip-slot',
       ['crashes=[r1 before-send accepted 9, r1 torn prepare]'],
@@ -38,29 +36,52 @@ describe('the line of a planned crash', () => {
     [
       'skip-slot',
       ['crashes=[r0 before-send accept, r0 before-send prepare]'],
-      `r0 crashed as planned, just before sending a message${cutShort}`,
+      `r0 crashed as planned, just before sending a message`,
     ],
     [
       'skip-slot',
       ['faults=[{at: 1ms, do: crash r0 before-send prepare}]'],
-      `r0 crashed as planned, just before sending its next prepare message${cutShort}`,
+      `r0 crashed as planned, just before sending its next prepare message`,
     ],
     [
       'skip-slot',
       ['faults=[{at: 1ms, do: crash r0 before-send prepare 2}]'],
-      `r0 crashed as planned, just before sending its 2nd prepare message since the crash was planned${cutShort}`,
+      `r0 crashed as planned, just before sending its 2nd prepare message since the crash was planned`,
     ],
   ])('of %s %j names the message if one entry fits', async (name, overrides, line) => {
     expect(await linesOf(name, /crashed/, overrides)).toEqual([line]);
   });
 
-  test('of a real process does not take back the last step in the log', async () => {
+  test.each([
+    ['3.2.0', ''],
+    ['simulation', ', so its last step was not fully sent'],
+  ])('in an older recording of %s takes back the last step if the log shows all of it', async (program, words) => {
     const records = (await recordsOf('skip-slot', { untilMs: 8_000 })).map((record): TraceRecord => {
-      if (record.kind === 'run') return { ...record, program: '3.0.0' };
+      if (record.kind === 'run') return { ...record, program };
       if (record.kind !== 'process' || record.event.type !== 'exited') return record;
-      return { ...record, event: { ...record.event, crashPoint: 'before-send of slot-accept number 6' } };
+      const { isFullyReported: _, ...event } = record.event;
+      return { ...record, event };
     });
-    expect(newsOf(records)).toContain('r0 crashed as planned, just before sending its 6th accept message');
+    expect(newsOf(records)).toContain(`r0 crashed as planned, just before sending its 6th accept message${words}`);
+  });
+
+  test.each([
+    ['r0 before-send accept 3', 'skip-slot', ['r0 does not get to send its accept for slot 1 to r2, r3 and r4']],
+    [
+      'a1 after-persist prepare',
+      'run3',
+      ['a1 stores its promise for ballot 1.p0', 'a1 does not get to send its promise 1.p0 to p0'],
+    ],
+    [
+      'a1 before-send accepted',
+      'run3',
+      [/^a1 accepts \d+ in ballot 1.p0$/, /^a1 does not get to send its vote .* to p0 and l4$/],
+    ],
+  ])('"%s" follows what the node has stored, and what it has not sent', async (crash, name, patterns) => {
+    const lines = await linesOf(name, new RegExp(`^${crash.slice(0, 2)} `), [`crashes=[${crash}]`]);
+    expect(lines.slice(-patterns.length - 1)).toEqual(
+      [...patterns, / crashed /].map((each) => expect.stringMatching(each)),
+    );
   });
 
   test.each([

@@ -7,6 +7,7 @@ import { plainChangeOf } from '../../../views/sentences/plain-news.js';
 import { forkInto } from '../../../views/trace/fork.js';
 import { type Judgement, noJudgement } from '../../../views/trace/judgement.js';
 import type { Change, NewsCluster, NewsReader } from '../../../views/trace/news.js';
+import { readEffect } from '../../../views/trace/step-events.js';
 
 type Proposing = {
   readonly decree: number;
@@ -48,6 +49,12 @@ export class DecreeNewsReader implements NewsReader {
           this.#changeOfProposer(effect.message, node, judgement) ??
           changeOfSend(effect.message, judgement, cluster.nodes.get(node)?.promisedBallot ?? null)
         );
+      case 'persist': {
+        // A vote is news when it is sent, unless a crash comes first.
+        const event = readEffect(effect);
+        const isUnsent = record.cutOff !== undefined && event.type === 'accepted' && event.decree !== null;
+        return isUnsent ? { type: 'votes', decree: event.decree, proposal: event.proposal } : null;
+      }
       case 'chosen':
       case 'decide': {
         const { decree, proposal } = effect;

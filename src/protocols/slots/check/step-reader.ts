@@ -483,6 +483,9 @@ function readProtocolEvent(
     case 'snapshot':
       logProperties.recordSnapshot(node, { ...fact, text: null }, record);
       break;
+    case 'saved-snapshot':
+      if (acceptor !== null) acceptor.snapshotBelow = Math.max(acceptor.snapshotBelow, fact.end);
+      break;
     case 'configured':
       logProperties.recordConfiguration(node, fact.configuration, record);
       break;

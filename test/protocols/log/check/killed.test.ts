@@ -18,12 +18,12 @@ const y = command(3, 'put a 3');
 
 describe('records that are lost with a killed process', () => {
   /** Slot 1 is decided by r0 and r1, but r1 is killed before it reports its vote. */
-  function decidedWithLostVote(level: TraceLevel): LogScript {
+  function decidedWithLostVote(level: TraceLevel, exit = {}): LogScript {
     const script = LogScript.served();
     script.invokes(2, 'put a 2');
     const proposed = script.proposesLog('1.0', 1, [x]);
     script.acceptsLog(r0, proposed);
-    script.exits(r1);
+    script.exits(r1, exit);
     script.acts(r0, script.applied(1, x));
     if (level === 'steps') script.answers(2, 'ok');
     return script;
@@ -33,6 +33,26 @@ describe('records that are lost with a killed process', () => {
     const verdict = verdictOf(decidedWithLostVote(level).told(level));
     expect(verdict).toMatchObject({ state: 'unknown', violations: [] });
     expect(verdict.unknown).toEqual([expect.stringContaining('the recording may be missing votes from r1')]);
+  });
+
+  const plannedCrash = { crashPoint: 'before-persist', isFullyReported: true } as const;
+
+  test.each(both)('no vote is lost with a process that has reported everything, at level %s', (level) => {
+    const verdict = verdictOf(decidedWithLostVote(level, plannedCrash).told(level));
+    expect(verdict.violations.map(({ property }) => property)).toEqual(['learned-means-chosen']);
+  });
+
+  test.each([
+    [{}, []],
+    [plannedCrash, ['safe-at']],
+  ])('after the exit %j, a counted promise that nobody has reported violates %j', (exit, violated) => {
+    const script = LogScript.served();
+    script.exits(r2, exit);
+    script.acts(r0, { type: 'adopted', ballot: b('2.0'), from: slot(1), promises: [r2] });
+    const { violations } = verdictOf(script.told('decisions'));
+    expect(violations.filter(({ text }) => text.includes('never gave')).map(({ property }) => property)).toEqual(
+      violated,
+    );
   });
 
   test.each(both)('a lost vote is recovered from the disk at the restart, at level %s', (level) => {

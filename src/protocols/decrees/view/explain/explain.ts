@@ -36,6 +36,7 @@ import { quorumWords } from '../../../../views/words/words.js';
 import { VotingStatus } from './voting-status.js';
 import { labelOf, wordingOf } from '../../../../paxos/configuration.js';
 import { decreeOf, stepSentences, subjectOf } from '../decree-sentences.js';
+import { unsentSentences } from '../../../../views/sentences/unsent-sentences.js';
 import { type Naming, type EventLogLine, info, standingAlone } from '../../../../views/sentences/sentence.js';
 
 /** Introduces the nodes of a new cluster. */
@@ -94,7 +95,8 @@ export function eventLogSentences(record: TraceRecord, naming: Naming, judgement
   const isElectionTimeout = input.type === 'timer' && input.timer.type === 'election-silence';
   if (isElectionTimeout && effects.length === 1 && hasEffect(record, 'set-timer'))
     return [`${self} has received an election message since the timer was set, so ${self} keeps waiting.`];
-  return stepSentences(record, { ...naming, judgement }).map(({ text }) => `${self} ${text}.`);
+  const sentences = [...stepSentences(record, { ...naming, judgement }), ...unsentSentences(record, naming)];
+  return sentences.map(({ text }) => `${self} ${text}.`);
 }
 
 /** Explains what the user did by hand to messages in flight, such as dropping, holding or duplicating them. */
@@ -130,6 +132,7 @@ export function explainManualMoves(
 function explainStep(step: StepToExplain): string[] {
   const { record } = step;
   const { input } = record;
+  if (record.cutOff !== undefined) return [...eventLogSentences(record, step, step.judgement)];
   const refusal = record.effects.find((effect) => effect.type === 'ignored');
   if (refusal !== undefined) {
     const self = step.label(record.node);
