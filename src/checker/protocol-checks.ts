@@ -1,6 +1,5 @@
 /** What a protocol gives to the checker. Each has a file `check/checks.ts`, listed in src/protocols/checkers.ts. */
 import type { Decree, NodeId } from '../paxos/ballot.js';
-import type { ClusterLayout } from '../paxos/layout.js';
 import type { Preset } from '../schema/preset.js';
 import type { NodeRecord, RunStartRecord, TraceRecord } from '../schema/trace.js';
 import type { ClusterView } from '../views/trace/node-view.js';
@@ -83,7 +82,7 @@ export type ObstacleContext = {
 
 type ProtocolCertificates = {
   /** Creates the fold that collects the promises, proposals and votes of each decree or slot in `latest`. */
-  createFold(latest: LatestDecrees, layout: ClusterLayout): CertificateFold;
+  createFold(latest: LatestDecrees, preset: Preset): CertificateFold;
   /**
    * Converts the proposer id in a ballot to a node id. In a replicated log, a node's proposer id grows by 100 each time
    * the node is removed and added again. So the proposer ids 3, 103 and 203 all belong to node 3.
@@ -97,7 +96,8 @@ type ProtocolCertificates = {
 export type CertificateFold = {
   /** Called with each record in causal order. `senderLost` is true if the record of a message's sender is lost. */
   observeRecord(record: NodeRecord, senderLost: boolean): void;
-  votersOf(decree: Decree): VoterSet;
+  /** If a broken log has several lists of members for the slot, `votes` tell which one is meant. */
+  votersOf(decree: Decree, votes: readonly Vote[]): VoterSet;
   /** Why the vote does not count, if that shows only after it was recorded. Otherwise undefined. */
   lateDiscountOf?(vote: Vote, decree: Decree): DiscountReason | undefined;
   promisesIn(events: DecreeEvents): HighestPromises;

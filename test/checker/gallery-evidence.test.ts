@@ -57,7 +57,7 @@ test.for<readonly [story: string, present: string, absent: string]>([
   ['wiped-member-votes', 'does not include r1 with its current disk', 'a value with checksum'],
   ['counts-twins-promises', '76 p1: slot 0 holds "y"', 'is decided in slot'],
   ['changes-at-once', 'the commands in the log give the member list', 'lost'],
-  ['changes-at-once', '38 r0: the member list for slot 1', '34 r0: the member list'],
+  ['believes-any-run', 'the log of r1 differs from the decided log', 'conflicts'],
 ])('the evidence of %s says: %s', ([story, present, absent]) => {
   const evidence = evidenceOf(story);
   expect(evidence).toContain(present);
@@ -84,6 +84,8 @@ test.for<readonly [story: string, decree: number, present: string, absent: strin
   ['decides-across-ballots', 0, 'r2 assumed that its own vote had won', 'took the value'],
   ['joiner-votes', 0, 'It does not count, because r3 is not a member for this slot', 'was chosen'],
   ['counts-old-members', 2, 'It does not count, because r1 is not a member for this slot', 'was chosen'],
+  ['changes-at-once', 1, '"put a 1" was chosen in slot 1', 'not count'],
+  ['changes-at-once', 1, 'r2 did not accept the value in ballot 1.r0', 'r3 did not accept'],
   ['wiped-member-votes', 0, 'The promise from r1 does not count, because r1 had lost its disk', 'r2 was free'],
   ['founds-twice', 0, 'The promises from r0 and r2 do not count', 'The promise from r2'],
   ['counts-twins-promises', 0, 'a2 and a3 had given their promises to a twin', 'was free'],

@@ -4,8 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createMachine } from '../../src/protocols/machines.js';
+import { brokenVersionOf } from '../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../src/sim/scenario/replay.js';
 import { verdictSentences } from '../../src/sim/scenario/verdict.js';
+import { runExhibit } from '../sim/gallery/kills.js';
 
 const rows: readonly (readonly [scenario: string, present: string, absent?: string])[] = [
   ['recomputes-value', 'is used for two values', 'accept-respects-promise'],
@@ -18,6 +20,8 @@ const rows: readonly (readonly [scenario: string, present: string, absent?: stri
   ['joiner-votes', 'r3 accepts "put a 1" for slot 0 in ballot 1.r0, but is not a member', 'accept-respects-promise'],
   ['joiner-votes', 'r0 and r3 sent votes for it. The vote from r3 does not count, because r3 is not a member', 'disk'],
   ['wiped-member-votes', 'a node that loses its disk is no longer a member', 'accept-respects-promise'],
+  ['changes-at-once', 'two different values are chosen in slot 1', 'not among the members'],
+  ['changes-at-once', 'they take effect at different slots', 'does not count'],
   ['forgets-accepted', 'has not stored this vote', 'another value'],
   ['forgets-accepted', 'two different values, x and y, are chosen', 'treats'],
   ['wiped-disk-votes', 'two different values, x and y, are chosen', 'treats'],
@@ -48,4 +52,13 @@ test.for(rows)('the verdict of %s says: %s', ([scenario, present, absent]) => {
   const verdict = verdictSentences(replay.trace).join('\n');
   expect(verdict).toContain(present);
   if (absent !== undefined) expect(verdict).not.toContain(absent);
+});
+
+// In these runs, a leader that has not applied a change yet counts votes or promises of the old members.
+test.for([3, 10, 16])('a node may follow either version of a list of members (seed %i)', (seed) => {
+  const { violations } = runExhibit(brokenVersionOf('changes-at-once'), seed, true).verdict;
+  const properties = violations.map(({ property }) => property);
+  expect(properties).toContain('membership');
+  expect(properties).not.toContain('learned-means-chosen');
+  expect(properties).not.toContain('safe-at');
 });

@@ -107,9 +107,9 @@ export class DecisionCertifier {
 
   fold(record: TraceRecord): void {
     if (record.kind === 'run') {
-      const { configuration } = record.preset;
+      const { preset } = record;
       this.#latest = new LatestDecrees(this.keptDecree);
-      this.#fold = protocolChecksOf(configuration).certificates?.createFold(this.#latest, configuration) ?? null;
+      this.#fold = protocolChecksOf(preset.configuration).certificates?.createFold(this.#latest, preset) ?? null;
     }
     this.#order.fold(record);
     if (record.kind === 'end') this.#order.endTrace();
@@ -164,8 +164,7 @@ export class DecisionCertifier {
 
   /** Returns the chosen values. */
   #valuesFromVotes(events: DecreeEvents): readonly string[] {
-    const { quorum } = this.#votersOf(events.decree);
-    const chosen = this.#talliesOf(events).filter(({ votes }) => votes.length >= quorum.phase2);
+    const chosen = this.#talliesOf(events).filter(({ votes, quorum }) => votes.length >= quorum.phase2);
     return [...new Set(chosen.map(({ proposal }) => proposal.value))];
   }
 
@@ -180,19 +179,20 @@ export class DecisionCertifier {
     const ballot = begun.map((each) => each.ballot).reduce<Ballot | null>(higherBallot, null);
     if (ballot === null) return null;
     const proposed = [...events.proposals.values()].find((each) => compareBallots(each.proposal.ballot, ballot) === 0);
+    const votes = proposed === undefined ? [] : this.#judged(events, proposed).votes;
     return {
-      ...this.#votersOf(decree),
+      ...this.#votersOf(decree, votes),
       ballot,
       promises: new Set(events.ballots.get(formatBallot(ballot))?.promises.map(({ acceptor }) => acceptor)).size,
       proposal: proposed?.proposal ?? null,
-      votes: proposed === undefined ? 0 : this.#judged(events, proposed).votes.length,
+      votes: votes.length,
     };
   }
 
-  #votersOf(decree: Decree): VoterSet {
+  #votersOf(decree: Decree, votes: readonly Vote[]): VoterSet {
     if (this.#fold === null)
       throw new Error('cannot read the recording: it does not begin with the line that describes the run');
-    return this.#fold.votersOf(decree);
+    return this.#fold.votersOf(decree, votes);
   }
 
   /** Separates the votes that count from the others. */
@@ -211,6 +211,7 @@ export class DecisionCertifier {
         return discountReason === undefined ? vote : { ...vote, discountReason };
       });
     return {
+      ...this.#votersOf(decree, judged),
       proposal,
       votes: judged.filter(({ discountReason }) => discountReason === undefined),
       discounted: judged.filter(({ discountReason }) => discountReason !== undefined),
@@ -232,12 +233,11 @@ export class DecisionCertifier {
   }
 
   #certificate(events: DecreeEvents, value: string): Certificate | null {
-    const { acceptors, quorum } = this.#votersOf(events.decree);
     const knowers = events.learnedDecisions.filter(({ proposal }) => proposal.value === value);
     knowers.sort(byTime);
-    const chosen = firstWithQuorum(this.#talliesOf(events), value, quorum.phase2) ?? knowers[0]?.proposal;
+    const chosen = firstWithQuorum(this.#talliesOf(events), value) ?? knowers[0]?.proposal;
     if (chosen === undefined) return null;
-    const { votes, discounted } = this.#judged(events, events.proposal(chosen));
+    const { acceptors, quorum, votes, discounted } = this.#judged(events, events.proposal(chosen));
     const mayLackPromises = ({ ballot, promises }: ProposalOrigin): boolean =>
       promises.filter(({ discountReason }) => discountReason === undefined).length < quorum.phase1 &&
       this.#nodesWithGap.has(nodeOfMemberId(ballot.node));
@@ -267,14 +267,15 @@ export class DecisionCertifier {
   }
 }
 
-type Tally = { readonly proposal: Proposal; readonly votes: readonly Vote[] };
+type Tally = VoterSet & { readonly proposal: Proposal; readonly votes: readonly Vote[] };
 
 /** Returns the first proposal of this value that had a quorum of votes, or null. */
-function firstWithQuorum(tallies: readonly Tally[], value: string, quorum: number): Proposal | null {
-  const complete = ({ votes }: Tally): number => [...votes].sort(byTime)[quorum - 1]?.atMs ?? Number.POSITIVE_INFINITY;
+function firstWithQuorum(tallies: readonly Tally[], value: string): Proposal | null {
+  const complete = ({ votes, quorum }: Tally): number =>
+    [...votes].sort(byTime)[quorum.phase2 - 1]?.atMs ?? Number.POSITIVE_INFINITY;
   let best: Tally | null = null;
   for (const each of tallies) {
-    if (each.proposal.value !== value || each.votes.length < quorum) continue;
+    if (each.proposal.value !== value || each.votes.length < each.quorum.phase2) continue;
     if (best === null || complete(each) < complete(best)) best = each;
   }
   return best?.proposal ?? null;

@@ -293,7 +293,7 @@ function isProposalChosen({ slot }: SlotView, { voters }: SlotProposal, facts: R
 
 /** The configuration that is active at the slot; null if the configuration is unknown. */
 export const configurationAtSlot = (slot: number, { cluster }: RunFacts): MemberConfiguration | null =>
-  cluster.logView?.configurations.findLast(({ from }) => from <= slot) ?? null;
+  cluster.logView?.configurationAt(slot) ?? null;
 
 /** What a filter looks at: the row's value and notes, and all commands of a batch. */
 function slotText(slot: SlotView | null, facts: RunFacts): string {

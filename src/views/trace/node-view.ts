@@ -271,6 +271,8 @@ export type LogClusterView = {
   readonly lastDecidedSlot: Slot | null;
   /** The latest known configurations, in the order of their numbers. */
   readonly configurations: readonly MemberConfiguration[];
+  /** The members that vote on the slot. Undefined if they are unknown, or if a broken log has several lists for it. */
+  configurationAt(slot: number): MemberConfiguration | undefined;
 };
 
 export const emptyReplicaView: ReplicaView = {

@@ -90,7 +90,7 @@ export class TurningPointFold implements TurningPoints {
   private quorum = 1;
   private hasSeveralDecrees = false;
   private leader: NodeId | null = null;
-  private memberLists = new MemberLists(false);
+  private memberLists = new MemberLists(false, 0);
   private readonly disks = new StartDisks();
   private lacksRule = false;
   /** The votes in each decree or slot. Once a slot's value is chosen, its entry is just 'chosen', to save memory. */
@@ -142,7 +142,7 @@ export class TurningPointFold implements TurningPoints {
   #startRun(preset: Preset): void {
     this.quorum = singleDecreeQuorums(preset.configuration).phase2;
     this.lacksRule = lacksRule(preset);
-    this.memberLists = new MemberLists(this.lacksRule);
+    this.memberLists = new MemberLists(this.lacksRule, preset.configuration.log?.window ?? 0);
     this.leader = null;
     this.votes.clear();
   }

@@ -72,7 +72,9 @@ export class Recount {
   readonly #storedVotes: Deed[] = [];
   /** Stored or sent. A vote is a promise, too. In a log, a promise is for all slots. */
   readonly #promises: Pick<Deed, 'node' | 'disk' | 'slot' | 'rank'>[] = [];
-  readonly #configurations = new Map<string, MemberConfiguration>();
+  readonly #configurations = new Map<string, MemberConfiguration & { readonly dueFrom: number }>();
+  /** The first slot that no node has applied. */
+  #nextSlot = 0;
   #event = 0;
 
   /** Takes only the layout from the run's first record. */
@@ -160,12 +162,12 @@ export class Recount {
     });
   }
 
-  /** A broken cluster may have several that are in force for one slot. */
+  /** A broken cluster may have several that are in force for one slot. A list that begins early ends no other. */
   #configurationsOf(slot: number | undefined): readonly MemberConfiguration[] {
     const all = [...this.#configurations.values()];
     if (slot === undefined) return all;
     const begun = all.filter(({ from }) => from <= slot);
-    return begun.filter(({ from }) => begun.every((other) => other.from <= from));
+    return begun.filter(({ from }) => begun.every((other) => other.from <= from || other.dueFrom > slot));
   }
 
   #foldInput(record: StepRecord): void {
@@ -210,6 +212,7 @@ export class Recount {
     if (effect.type === 'propose') this.proposals.push(this.#deed(record, effect.decree, effect.proposal));
     if (effect.type === 'decide' || effect.type === 'chosen')
       this.decisions.push(this.#deed(record, effect.decree, effect.proposal));
+    if (effect.type === 'applied') this.#nextSlot = Math.max(this.#nextSlot, effect.decree + 1);
     if (effect.type === 'configured') this.#addConfiguration(effect.configuration);
     if (effect.type === 'send') this.#foldSent(effect.message, record);
   }
@@ -301,10 +304,11 @@ export class Recount {
     );
   }
 
-  /** If a log has two lists with one number, the first names its members. */
+  /** If a log is founded twice, the first list names its members. A later list is due a window after its command. */
   #addConfiguration(configuration: MemberConfiguration): void {
-    const key = JSON.stringify(this.layout.multicast === undefined ? configuration.number : configuration);
-    if (!this.#configurations.has(key)) this.#configurations.set(key, configuration);
+    const key = JSON.stringify(this.layout.multicast === undefined && configuration.number === 0 ? 0 : configuration);
+    const dueFrom = this.#nextSlot + (this.layout.log?.window ?? 0);
+    if (!this.#configurations.has(key)) this.#configurations.set(key, { ...configuration, dueFrom });
   }
 
   #addProposal(proposal: Deed): void {

@@ -23,7 +23,7 @@ export const broadcastChecks: ProtocolChecks = {
   createWork: ({ preset }) => new BroadcastWork(preset.configuration, preset.clients),
   createObstacleFinder: () => new BroadcastObstacles(),
   certificates: {
-    createFold: (latest, layout) => new SlotEventsFold(latest, logSettingsOf(layout)),
+    createFold: (latest, preset) => new SlotEventsFold(latest, preset),
     nodeOf: nodeOfMemberId,
     valueText: (value) => formatBatch(value, storedAsBytes, ({ operation }) => `"${shortOperation(operation)}"`),
     operationText: (operation) => `"${compactValue(textOfBytes(operation))}"`,

@@ -14,7 +14,7 @@ export const decreesChecks: ProtocolChecks = {
   createWork: (run) => new DecreeWork(run),
   createObstacleFinder: () => decreeObstacles,
   certificates: {
-    createFold: (latest, layout) => new DecreeEventsFold(latest, layout),
+    createFold: (latest, { configuration }) => new DecreeEventsFold(latest, configuration),
     valueText: (value) => valueWords(compactValue(value)),
   },
 };

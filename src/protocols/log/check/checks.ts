@@ -25,7 +25,7 @@ export const logChecks: ProtocolChecks = {
   createObstacleFinder: () => new LogObstacles(),
   createAnswerTracker: () => new LogAnswerTracker(),
   certificates: {
-    createFold: (latest, layout) => new SlotEventsFold(latest, logSettingsOf(layout)),
+    createFold: (latest, preset) => new SlotEventsFold(latest, preset),
     nodeOf: nodeOfMemberId,
     // Operations are quoted, since they are often several words, as in: r2 accepted "delete A".
     valueText: (value) => formatBatch(value, storedAsText, ({ operation }) => `"${shortOperation(operation)}"`),

@@ -123,11 +123,11 @@ class ReplicaLogChecker {
       this.#booted.add(node);
     }
     const before = this.#logProperties.appliedSlots.appliedSlotCount;
-    readStep(this.#logProperties, record, senderLost);
-    for (const effect of record.effects) {
-      if (effect.type === 'configured' && effect.configuration.number === 0)
-        this.#replay.setFirstConfiguration(effect.configuration);
-    }
+    const lists = record.effects.filter((effect) => effect.type === 'configured');
+    for (const { configuration } of lists)
+      if (configuration.number === 0) this.#replay.setFirstConfiguration(configuration);
+    // A new list of members is compared with the log before the votes of the step's later slots are judged by it.
+    readStep(this.#logProperties, record, senderLost, lists.length > 0 ? () => this.#advance(record) : undefined);
     if (this.#logProperties.appliedSlots.appliedSlotCount !== before) this.#advance(record);
     this.#reads(record);
   }

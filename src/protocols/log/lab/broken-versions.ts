@@ -143,8 +143,8 @@ const logBugDescriptions: { readonly [name in LogBugName]: BugDescription } = {
   'changes-at-once': describeBug(
     'membership',
     'A command in slot 0 removes a replica. But that replica may already have voted in slot 1, so it must stay a ' +
-      'member for a few more slots. Bug: the removal applies right away. The quorum for slot 1 then includes a ' +
-      'non-member.',
+      'member for a few more slots. Bug: the removal applies right away. The old members and the new members ' +
+      'can then decide two different values in slot 1.',
   ),
   'founds-twice': describeBug(
     'membership',

@@ -41,7 +41,7 @@ export function logOutcome(run: DecidingRun, seesAllVotes: boolean): RunOutcome 
   for (let slot = last; slot >= slots.firstSlot; slot--) {
     const view = slots.slotAt(slot);
     if (view === null) continue;
-    const configuration = logViewOf(run).configurations.findLast(({ from }) => from <= slot);
+    const configuration = logViewOf(run).configurationAt(slot);
     const decided = view.decision === null ? [] : valuesOf(currentProposal(view));
     const missing = isDoubted ? shortageOfDecision(view, configuration) : null;
     if (view.decision !== null && missing === null)

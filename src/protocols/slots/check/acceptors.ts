@@ -2,8 +2,9 @@
  * Tracks each acceptor of a log: what it promised, and whether a kill may have lost its last trace records. A node that
  * gets a new disk counts as a new acceptor.
  */
-import { type Ballot, type NodeId, type Proposal, compareBallots } from '../../../paxos/ballot.js';
+import { type Ballot, type NodeId, type Proposal, type Slot, compareBallots } from '../../../paxos/ballot.js';
 import { configurationKey, type MemberConfiguration, type Member } from '../../../paxos/members.js';
+import { listsOfSlot, type ListVersions, withListVersion } from '../../../paxos/lists-of-slot.js';
 import {
   type Violations,
   configurationEvidence,
@@ -228,6 +229,8 @@ type KnownConfiguration = ValueWithEvidence<MemberConfiguration> & { readonly no
 export class Configurations {
   /** Known configurations, oldest first. */
   readonly #known: KnownConfiguration[] = [];
+  /** The same, and the versions that differ from them. */
+  #versions: ListVersions = [];
   readonly #disks = new Set<string>();
   /** Reported configurations for which the checker has not yet found a membership command in the log. */
   readonly #unconfirmed = new Set<KnownConfiguration>();
@@ -239,6 +242,11 @@ export class Configurations {
   /** Returns the latest reported configuration that starts at or before `slot`; null if there is none. */
   configurationAt(slot: number): MemberConfiguration | null {
     return this.knownAt(slot)?.value ?? null;
+  }
+
+  /** All lists by which the slot may be decided. There are several only after a violation of `membership`. */
+  configurationsAt(slot: number): readonly MemberConfiguration[] {
+    return listsOfSlot(this.#versions, slot);
   }
 
   /** Like `configurationAt`, but with the record that first showed the configuration. */
@@ -281,16 +289,19 @@ export class Configurations {
 
   /**
    * Records a configuration that `node` reported, or, if that is null, one that the checker computed from the log.
-   * Returns true if it was not known before.
+   * Returns the first slot whose votes may count differently now, or null if the list adds nothing.
    */
-  recordConfiguration(node: NodeId | null, configuration: MemberConfiguration, origin: EvidenceRecord): boolean {
+  recordConfiguration(node: NodeId | null, configuration: MemberConfiguration, origin: EvidenceRecord): Slot | null {
     const { number, members, quorums } = configuration;
     const known = this.#known.find(({ value }) => value.number === number);
     const told = { value: configuration, origin, node };
-    if (known !== undefined) {
-      if (configurationKey(known.value) !== configurationKey(configuration)) this.#reportDifference(known, told);
-      return false;
-    }
+    if (known !== undefined && configurationKey(known.value) !== configurationKey(configuration))
+      this.#reportDifference(known, told);
+    const versions = withListVersion(this.#versions, configuration);
+    if (versions === this.#versions) return null;
+    this.#versions = versions;
+    for (const member of members) this.#disks.add(`${member.node} ${member.disk}`);
+    if (known !== undefined) return Math.min(known.value.from, configuration.from) as Slot;
     if (quorums.phase1 + quorums.phase2 <= members.length) {
       const text =
         `a member list (configuration ${number}) lets ${members.length} members decide with only ` +
@@ -301,8 +312,7 @@ export class Configurations {
     this.#known.push(told);
     if (number > 0) this.#unconfirmed.add(told);
     this.#known.sort((a, b) => a.value.number - b.value.number);
-    for (const member of members) this.#disks.add(`${member.node} ${member.disk}`);
-    return true;
+    return configuration.from;
   }
 
   /** Marks configuration `number` as confirmed: a command in the log created it. */

@@ -261,12 +261,27 @@ export class AppliedSlots {
   }
 
   #judgeHistory(known: SlotHistory, node: NodeId, digest: number, history: number, origin: EvidenceRecord): void {
-    const { slot } = known;
-    if (known.historyHash === null) {
-      known.historyHash = history;
-      known.historyOrigin = compactEvidence(origin);
-      const below = this.slots.historyHashBelow(slot);
-      if (below === null || extendHistoryHash(below, digest) === history) return;
+    const { slot, historyHash, historyOrigin } = known;
+    if (historyHash === history) return;
+    const below = this.slots.historyHashBelow(slot);
+    const extendsLog = below !== null && extendHistoryHash(below, digest) === history;
+    const isDecidedLog = extendsLog && known.chosen?.digest === digest;
+    if (historyHash !== null && !isDecidedLog) {
+      this.#reportOtherHistory(slot, historyHash, historyOrigin, node, history, origin);
+      return;
+    }
+    // Later reports are compared with the decided log, or else with the first report.
+    known.historyHash = history;
+    known.historyOrigin = compactEvidence(origin);
+    if (historyHash !== null && historyOrigin?.node != null) {
+      const who = this.violations.label(historyOrigin.node);
+      this.violations.addViolation(
+        'applied-is-prefix',
+        `the log of ${who} differs from the decided log, in slot ${slot} or below`,
+        this.#historyEvidence(node, slot, history, origin),
+        this.#historyEvidence(historyOrigin.node, slot, historyHash, historyOrigin),
+      );
+    } else if (below !== null && !extendsLog) {
       const who = this.violations.label(node);
       const checksum = `a wrong checksum for its log up to slot ${slot}`;
       const text = `${who} reports ${checksum}. The checksum does not match the values in those slots`;
@@ -281,8 +296,7 @@ export class AppliedSlots {
         first,
         this.#historyEvidence(node, slot, history, origin),
       );
-    } else if (known.historyHash !== history)
-      this.#reportOtherHistory(slot, known.historyHash, known.historyOrigin, node, history, origin);
+    }
   }
 
   #judgeRetiredSlot(node: NodeId, slot: Slot, digest: number, history: number, origin: EvidenceRecord): void {

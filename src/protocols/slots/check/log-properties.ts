@@ -117,11 +117,11 @@ export class LogProperties {
 
   /** `node` is null for a configuration that the checker computed from the log. */
   recordConfiguration(node: NodeId | null, configuration: MemberConfiguration, origin: EvidenceRecord): void {
-    if (!this.configurations.recordConfiguration(node, configuration, origin)) return;
+    const from = this.configurations.recordConfiguration(node, configuration, origin);
+    if (from === null) return;
     if (node !== null && configuration.number === 0 && !this.isBroadcast)
       this.#judgeFirstConfiguration(node, configuration, origin);
-    if (configuration.from < this.appliedSlots.highestAppliedSlot + this.#window)
-      this.chosenValues.recountVotesFromSlot(configuration.from);
+    if (from < this.appliedSlots.highestAppliedSlot + this.#window) this.chosenValues.recountVotesFromSlot(from);
   }
 
   recordProposal(
@@ -293,7 +293,9 @@ export class LogProperties {
     const { ballot, digest } = candidate;
     const list = this.configurations.knownAt(history.slot);
     // A node that was added again may answer in a slot of its old disk. That vote does not count, but breaks no rule.
-    if (list === null || list.value.members.some(({ node }) => node === acceptor.node)) return;
+    const namesVoter = ({ members }: MemberConfiguration): boolean =>
+      members.some(({ node }) => node === acceptor.node);
+    if (list === null || this.configurations.configurationsAt(history.slot).some(namesVoter)) return;
     if (!this.configurations.wasEverMember(acceptor)) return; // `recordAccepted` reports this voter.
     const label = this.violations.label(acceptor.node);
     const value = this.violations.batchOrDigestText(digest, valueTextOf(history, digest));

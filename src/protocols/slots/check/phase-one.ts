@@ -10,6 +10,7 @@
  */
 import { isProposalAllowed } from '../../../checker/verdict/counting.js';
 import type { Ballot, NodeId, Proposal, Slot } from '../../../paxos/ballot.js';
+import type { MemberConfiguration } from '../../../paxos/members.js';
 import type { LogMessage } from '../../../paxos/message.js';
 import {
   type Violations,
@@ -99,9 +100,11 @@ export class PhaseOne {
     leadership.firstSlot = Math.min(leadership.firstSlot, from);
     const configuration = this.configurations.configurationAt(from);
     if (configuration === null) return;
+    const countIn = ({ members }: MemberConfiguration): number =>
+      members.filter(({ seat }) => leadership.countedAcceptors.has(seat)).length;
+    if (this.configurations.configurationsAt(from).some((list) => countIn(list) >= list.quorums.phase1)) return;
     const { phase1 } = configuration.quorums;
-    const count = configuration.members.filter(({ seat }) => leadership.countedAcceptors.has(seat)).length;
-    if (count >= phase1) return;
+    const count = countIn(configuration);
     const what = `for slots ${from} and higher in ballot ${this.violations.ballotText(ballot)}`;
     const had = `${count === 0 ? '' : 'only '}${formatQuantity(count, 'promise')}`;
     const who = this.violations.label(node);
@@ -144,10 +147,15 @@ export class PhaseOne {
     if (configuration === null) return;
     const { ballot, value } = proposal;
     const heard = [...(this.#leaderships.get(ballotKey(ballot))?.completePromises.values() ?? [])];
-    const counted = heard.filter((each) => each.firstSlot <= slot && isMemberOf(configuration, each.acceptor));
+    const reportsIn = (list: MemberConfiguration): readonly (Proposal | null)[] =>
+      heard
+        .filter((each) => each.firstSlot <= slot && isMemberOf(list, each.acceptor))
+        .map(({ reports }) => reports.get(slot) ?? null);
+    const allows = (list: MemberConfiguration): boolean =>
+      isProposalAllowed(reportsIn(list), value, list.quorums.phase1);
+    if (this.configurations.configurationsAt(slot).some(allows) || this.#skipsForgotten(ballot)) return;
+    const counted = reportsIn(configuration);
     const { phase1 } = configuration.quorums;
-    const votes = counted.map(({ reports }) => reports.get(slot) ?? null);
-    if (isProposalAllowed(votes, value, phase1) || this.#skipsForgotten(ballot)) return;
     const what = slotProposalText(
       this.violations.batchOrDigestText(0, value),
       slot,

@@ -16,6 +16,8 @@ import type { Message } from '../../../paxos/message.js';
 import { commandsOf } from '../../../paxos/encoding/command.js';
 import { type MemberConfiguration, nodeOfMemberId } from '../../../paxos/members.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import { logSettingsOf } from '../../../paxos/layout.js';
+import type { Preset } from '../../../schema/preset.js';
 import type { NodeRecord, StepRecord } from '../../../schema/trace.js';
 import {
   type DecreeEvents,
@@ -33,6 +35,8 @@ import { outsiderReason } from './acceptors.js';
 import { diskContentOf } from './recovery.js';
 import { askedValue } from './step-reader.js';
 import { getOrAdd, keepNewest } from '../../../collections/update.js';
+import { lacksRule } from '../../../views/cluster/lacks-rule.js';
+import { MemberLists } from '../../../views/trace/member-lists.js';
 import { StartDisks } from '../../../views/trace/start-disks.js';
 import { readEffect, type StepEvent } from '../../../views/trace/step-events.js';
 
@@ -54,7 +58,8 @@ const ballotsMax = 32;
 const callsMax = 20_000;
 
 export class SlotEventsFold {
-  readonly #configurations: MemberConfiguration[] = [];
+  readonly #log: LogSettings;
+  readonly #memberLists: MemberLists;
   /** Promises, keyed by the ballot and its proposer's incarnation, and then by the acceptor and its disk. */
   readonly #promises = new Map<string, Map<string, PromiseReport>>();
   readonly #disks = new StartDisks();
@@ -65,13 +70,18 @@ export class SlotEventsFold {
 
   constructor(
     private readonly latest: LatestDecrees,
-    private readonly log: LogSettings,
-  ) {}
+    preset: Preset,
+  ) {
+    this.#log = logSettingsOf(preset.configuration);
+    this.#memberLists = new MemberLists(lacksRule(preset), this.#log.window);
+  }
 
-  /** Returns the members that vote on the slot, with their quorums. */
-  votersOf(slot: Decree): VoterSet {
-    const configuration = this.#configurations.findLast(({ from }) => from <= slot);
-    if (configuration === undefined) return { acceptors: this.log.members, quorum: this.log.quorums };
+  /** Returns the members that vote on the slot, with their quorums. Of several lists, that which lacks the fewest votes. */
+  votersOf(slot: Decree, votes: readonly Vote[]): VoterSet {
+    const lackOf = ({ members, quorums }: MemberConfiguration): number =>
+      quorums.phase2 - members.filter(({ node }) => votes.some(({ acceptor }) => acceptor === node)).length;
+    const [configuration] = this.#memberLists.allAt(slot).toSorted((one, other) => lackOf(one) - lackOf(other));
+    if (configuration === undefined) return { acceptors: this.#log.members, quorum: this.#log.quorums };
     return { acceptors: configuration.members.map(({ node }) => node), quorum: configuration.quorums };
   }
 
@@ -82,12 +92,14 @@ export class SlotEventsFold {
 
   /** Returns undefined for a member, and also if the records do not show the slot's members. */
   #outsiderReason(node: NodeId, disk: string | undefined, slot: number): DiscountReason | undefined {
-    const configuration = this.#configurations.findLast(({ from }) => from <= slot);
-    const reason = configuration && outsiderReason(configuration, { node, disk });
+    const lists = this.#memberLists.allAt(slot);
+    const isMemberIn = (list: MemberConfiguration): boolean => outsiderReason(list, { node, disk }) === undefined;
+    const [configuration] = lists;
+    if (configuration === undefined || lists.some(isMemberIn)) return undefined;
+    const reason = outsiderReason(configuration, { node, disk });
     // All lists of a broadcast begin at slot 0, so the last may be a second cluster's, which names other disks.
-    const namesDisk = (list: MemberConfiguration): boolean =>
-      list.from === configuration?.from && outsiderReason(list, { node, disk }) === undefined;
-    return reason === 'lost-disk' && this.#configurations.some(namesDisk) ? undefined : reason;
+    const namesDisk = (list: MemberConfiguration): boolean => list.from === configuration.from && isMemberIn(list);
+    return reason === 'lost-disk' && this.#memberLists.all.some(namesDisk) ? undefined : reason;
   }
 
   promisesIn(): HighestPromises {
@@ -107,6 +119,7 @@ export class SlotEventsFold {
     if (record.kind !== 'step') return;
     const { input } = record;
     this.#disks.fold(record);
+    this.#memberLists.fold(record);
     if (input.type === 'boot') this.#boot(record, input);
     if (input.type === 'message') this.#message(record, input, senderLost);
     for (const effect of record.effects) this.#event(record, readEffect(effect));
@@ -202,13 +215,6 @@ export class SlotEventsFold {
       case 'learned':
         this.latest.recordLearned(event, record);
         break;
-      case 'configured': {
-        const { configuration } = event;
-        if (this.#configurations.some(({ number }) => number === configuration.number)) break;
-        this.#configurations.push(configuration);
-        this.#configurations.sort((a, b) => a.number - b.number);
-        break;
-      }
       case 'invoke': {
         const key = `${event.session}.${event.sequence}`;
         this.#calls.set(key, [...(this.#calls.get(key) ?? []), { client: node, operation: event.operation, atMs }]);

@@ -338,9 +338,8 @@ export class ChosenValues {
   #markChosenIfQuorum(history: SlotHistory, candidate: Candidate): void {
     const { slot } = history;
     if (slot >= this.#configurationsKnownBelow) return;
-    const configuration = this.configurations.configurationAt(slot);
-    if (configuration === null || candidate.voters.length < configuration.quorums.phase2) return;
-    if (countMemberVotes(configuration, candidate.voters) < configuration.quorums.phase2) return;
+    const lists = this.configurations.configurationsAt(slot);
+    if (!lists.some((list) => countMemberVotes(list, candidate.voters) >= list.quorums.phase2)) return;
     const { chosen } = history;
     if (chosen === null) {
       history.chosen = candidate;

@@ -34,7 +34,13 @@ import {
   voteEvidence,
 } from './slots.js';
 
-export function readStep(logProperties: LogProperties, record: StepRecord, senderLost: boolean): void {
+/** `afterApplied` is called after each slot that the step applies. */
+export function readStep(
+  logProperties: LogProperties,
+  record: StepRecord,
+  senderLost: boolean,
+  afterApplied?: () => void,
+): void {
   const { input, effects, cause } = record;
   if (input.type === 'boot') judgeBoot(logProperties, record, input);
   // A message matters only if it stands in for a lost record, or brings decisions or a promise.
@@ -65,7 +71,10 @@ export function readStep(logProperties: LogProperties, record: StepRecord, sende
   // Handle the step's disk writes first, since they complete before any of its messages is sent.
   for (const effect of effects)
     if (effect.type === 'persist') readPersistedRecord(logProperties, record, effect.record);
-  for (const effect of effects) readEffect(logProperties, record, effect);
+  for (const effect of effects) {
+    readEffect(logProperties, record, effect);
+    if (effect.type === 'applied') afterApplied?.();
+  }
 }
 
 function readPersistedRecord(logProperties: LogProperties, record: StepRecord, written: PersistRecord): void {

@@ -23,10 +23,14 @@ const readsMax = 1_000;
 export class StepJudge {
   private slots = createSlotsView(slotsMax);
   private readonly nodes = new Map<NodeId, NodeInbox>();
-  private readonly memberLists = new MemberLists(true);
+  private readonly memberLists: MemberLists;
+
+  constructor(private readonly window: number) {
+    this.memberLists = new MemberLists(true, window);
+  }
 
   fork(): StepJudge {
-    return forkInto(new StepJudge(), this);
+    return forkInto(new StepJudge(this.window), this);
   }
 
   /** Call it before the step is judged. */

@@ -11,7 +11,7 @@ import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { brokenVersionOf } from '../../../../src/sim/gallery/broken-versions.js';
 import { replayScenario } from '../../../../src/sim/scenario/replay.js';
 import { runWithRandomFaults } from '../../../../src/sim/seeds/run-seed.js';
-import { slotState } from '../../../../src/tui/panes/slot-pane.js';
+import { configurationAtSlot, slotState } from '../../../../src/tui/panes/slot-pane.js';
 import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import { textWithSubject } from '../../../../src/views/sentences/sentence.js';
 import { testSeeds } from '../../../seeds.js';
@@ -128,11 +128,13 @@ test.for(['steps', 'decisions'] as const)('a vote from a new disk makes no slot 
   expect([diskOf(r1), diskOf(r1, 1)].map(stateAfterVotes)).toEqual(['chosen', 'accepted']);
 });
 
-test('the slot after a change that takes effect at once is never called chosen', () => {
-  const { turningPoints } = feedOf(traceOf('changes-at-once')).turns;
-  expect(
-    turningPoints.flatMap(({ change }) => (change.type === 'chosen' ? [[change.decree, change.count]] : [])),
-  ).toEqual([[0, 1]]);
+test('no vote is denied in a slot for which a change that takes effect at once makes two lists of members', () => {
+  const trace = traceOf('changes-at-once');
+  expect(logOf(trace).filter((line) => /not a member|votes that it needs/.test(line))).toEqual([]);
+  const facts = factsAfter('changes-at-once', 'applied');
+  expect(slotState(facts.slots.slotAt(1), facts)).toBe('decided');
+  expect(headline(facts)).not.toMatch(/of (the )?2 votes/);
+  expect([0, 1, 3, 4].map((slot) => configurationAtSlot(slot, facts)?.number)).toEqual([0, undefined, undefined, 1]);
 });
 
 test('a slot that a replica has skipped is a hole in its row', () => {
