@@ -100,14 +100,15 @@ export function nextStepTarget(
   direction: Direction,
   playState: PlayState | null,
 ): Extract<HomeTarget, { type: 'step' }> {
-  const chosen = playState?.friends.find(({ name }) => name === 'Amy')?.requestedValue ?? null;
-  const isFirst = running.name === tourSteps[0]?.name || running.name === '1';
-  // Values in the tour are film titles. Later steps reuse the title that the student proposed in step 1. We do not
-  // reuse the student's title if a rival proposer also proposes it (`otherFilms`).
-  const film = isFirst && chosen !== null && !otherFilms.includes(chosen) ? chosen : running.film;
-  return { type: 'step', name: adjacentStep(running.name, direction), ...(film === undefined ? {} : { film }) };
+  const name = adjacentStep(running.name, direction);
+  const continues = findStep(name)?.continues === true;
+  const proposed = playState?.friends.find((friend) => friend.name === 'Amy')?.requestedValue;
+  const film = continues ? (proposed ?? running.film) : running.film;
+  if (film === undefined || (!continues && otherFilms.includes(film))) return { type: 'step', name };
+  return { type: 'step', name, film };
 }
 
+/** The films of Amy's rivals. A step that begins a new game must give her another one. */
 const otherFilms: readonly string[] = ['Barbie', 'Casablanca'];
 
 /**

@@ -373,6 +373,14 @@ describe('the tour banner and the navigation between steps', () => {
   });
 });
 
+test("a rival's film is kept while the game goes on, and given up when a new one begins", () => {
+  const state = createTourPlayground(['cluster friends=Amy,Ben,Cal', 'propose Amy value=Barbie'], null).state();
+  const second = nextStepTarget({ type: 'step', name: 'ballot' }, 1, state);
+  const fourth = nextStepTarget(nextStepTarget(second, 1, state), 1, state);
+  expect(fourth).toEqual({ type: 'step', name: 'learn', film: 'Barbie' });
+  expect(nextStepTarget(fourth, 1, state)).toEqual({ type: 'step', name: 'adopt' });
+});
+
 test("the tour keeps the student's film, and the playground if the next step continues it", () => {
   const playground = createTourPlayground(['cluster friends=Amy,Ben,Cal', 'propose Amy value=Matrix'], null);
   const first = { type: 'step', name: 'ballot' } as const;
