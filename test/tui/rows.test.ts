@@ -208,6 +208,8 @@ test('a ballot that lost is not called chosen, and the page of a node has only t
   const namesOf = (node: number) =>
     rowsOf(node).flatMap(({ name }) => /^(?:ballot|promised|accepted|request)$/.exec(name ?? '') ?? []);
   expect([0, 3, 6, 11].map(namesOf)).toEqual([['ballot'], ['promised', 'accepted'], [], ['request']]);
+  // A broken version may not reject them.
+  expect(rowsOf(3).find(({ name }) => name === 'promised')?.text).toMatch(/^ballot \S+ \(must reject lower ballots\)$/);
 });
 
 test('the diagram describes the first messages of a replicated log in sentences', async () => {

@@ -2,11 +2,19 @@
 import type { Decree, NodeId } from '../../paxos/ballot.js';
 import { bytesOfText } from '../../paxos/encoding/value-bytes.js';
 import { typedRequestId, requestRejected } from '../../schema/session.js';
+import { formatBallotIn } from '../../views/cluster/node-cells.js';
 import { isNotResponding, type NodeView } from '../../views/trace/node-view.js';
 import { quotedUnlessNumber } from '../../views/words/words.js';
 import { nodeLabelIn, nodesOf, type RunFacts } from '../state/facts.js';
 import type { FaultExample } from '../state/faults-in-force.js';
-import { type PageRow, type ParsedCommand, type ScreenCommand, type State, parsedCommands } from '../state/state.js';
+import {
+  type PageRow,
+  pageRow,
+  type ParsedCommand,
+  type ScreenCommand,
+  type State,
+  parsedCommands,
+} from '../state/state.js';
 import type { Column } from './column.js';
 import type { Glyphs } from '../terminal/look.js';
 import { operationLengthMax } from '../../paxos/encoding/command.js';
@@ -86,6 +94,12 @@ export type NodePageRows = {
   /** Explains how the messages of the node are counted, if that is not obvious. */
   readonly messageCountNote?: string;
 };
+
+/** It says what the node must do, since a broken version may do otherwise. */
+export function promisedRow({ promisedBallot }: NodeView, facts: RunFacts): PageRow {
+  if (promisedBallot === null) return pageRow('promised', 'nothing');
+  return pageRow('promised', `ballot ${formatBallotIn(facts, promisedBallot)} (must reject lower ballots)`);
+}
 
 export const lostVoteWarning = 'The node will forget everything, including any promises, so it will not vote.';
 

@@ -23,6 +23,7 @@ import {
 import {
   lostVoteWarning,
   type NodePageRows,
+  promisedRow,
   type ProtocolScreen,
   selectedClientText,
 } from '../../../tui/parts/protocol-screen.js';
@@ -196,12 +197,7 @@ function acceptorRows(node: NodeView, replica: ReplicaView, facts: RunFacts): re
       ? []
       : [pageRow('members', `${members}; any ${configuration.quorums.phase2} of these acceptors are a quorum`)]),
     ...(tolerableAcceptorFailures(facts.cluster) === 0 ? noSpareAcceptorRows : []),
-    pageRow(
-      'promised',
-      node.promisedBallot === null
-        ? 'nothing'
-        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
-    ),
+    promisedRow(node, facts),
     pageRow(
       'decided',
       decided === '' ? 'nothing, as far as this acceptor knows' : `${decided}, as far as this acceptor knows`,

@@ -21,7 +21,12 @@ import {
   lostMessagesLook,
   faultsColumn,
 } from '../../../tui/parts/column.js';
-import { lostVoteWarning, type NodePageRows, type ProtocolScreen } from '../../../tui/parts/protocol-screen.js';
+import {
+  lostVoteWarning,
+  type NodePageRows,
+  promisedRow,
+  type ProtocolScreen,
+} from '../../../tui/parts/protocol-screen.js';
 import {
   parseCurrentDecreeProposal,
   parseNextDecreeProposal,
@@ -121,10 +126,6 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
     : 'the original one';
   const phase = node.ballotPhase === '' ? '' : ` (${node.ballotPhase})`;
   const ballot = node.ballot === null ? 'none: this node has not proposed' : formatBallotIn(facts, node.ballot) + phase;
-  const promised =
-    node.promisedBallot === null
-      ? 'nothing'
-      : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`;
   const accepted = decreeCells.accepted[1](node, facts);
   const request = clientRequestCell[1](node, facts);
   return {
@@ -148,7 +149,7 @@ function nodeRows(node: NodeView, facts: RunFacts): NodePageRows {
       pageRow(`decree ${facts.cluster.decree}`, ''),
       ...(node.roles.includes('proposer') ? [pageRow('ballot', ballot)] : []),
       ...(node.roles.includes('acceptor')
-        ? [pageRow('promised', promised), pageRow('accepted', accepted || 'nothing')]
+        ? [promisedRow(node, facts), pageRow('accepted', accepted || 'nothing')]
         : []),
       ...(request === '' ? [] : [pageRow('request', request)]),
       pageRow(

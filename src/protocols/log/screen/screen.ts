@@ -31,6 +31,7 @@ import {
 import {
   lastRequestsOf,
   type NodePageRows,
+  promisedRow,
   type ProtocolScreen,
   submitOperation,
   selectedRunningClient,
@@ -177,12 +178,7 @@ function replicaRows(node: NodeView, replica: ReplicaView, log: LogClusterView, 
   return [
     ...(waits === '' ? [] : [pageRow('waits for', waits)]),
     pageRow('ballot', node.ballot === null ? 'none' : formatBallotIn(facts, node.ballot)),
-    pageRow(
-      'promised',
-      node.promisedBallot === null
-        ? 'nothing'
-        : `ballot ${formatBallotIn(facts, node.promisedBallot)} (lower ballots are rejected)`,
-    ),
+    promisedRow(node, facts),
     pageRow('accepted', upTo(replica.lastAcceptedSlot)),
     pageRow('decided', upTo(replica.lastDecidedSlot)),
     pageRow('executed', upTo(replica.lastAppliedSlot)),
