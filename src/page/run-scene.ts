@@ -45,6 +45,7 @@ export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFa
   const { event, cluster, slots, traffic, turns } = moment;
   const verdict = cluster.endReason === null ? moment.verdict : { ...moment.verdict, ...story.lastObstacle };
   const violations = story.violationsUpTo(row);
+  const earlierViolations = story.violationsUpTo(story.stepRow(row, -1));
   const atMs = cluster.lastRecordAtMs;
   return {
     cluster,
@@ -60,7 +61,7 @@ export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFa
     elapsedMs: atMs,
     pendingRecordCount: 0,
     events: story.feed.timeline,
-    viewedEvent: { event, atMs, nodeLabel: '', text: '', hasNoLogLine: false, isPast: true },
+    viewedEvent: { event, atMs, nodeLabel: '', text: '', hasNoLogLine: false, isPast: true, earlierViolations },
     pace: cluster.pace,
     clockSpeed: cluster.clockSpeed,
     clockState: null,

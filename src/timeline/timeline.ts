@@ -258,6 +258,11 @@ export class Timeline {
     return this.#judge.verdict({ isExplained: false });
   }
 
+  /** The violations that the checker had reported by that event, or by the oldest one that is kept. */
+  violationsAt(event: number): readonly Violation[] {
+    return this.#verdicts.verdictAt(Math.max(this.discarded, event)).violations;
+  }
+
   /** Returns the next or previous event with a milestone, or null if there is none. */
   nextMilestone(from: number, direction: -1 | 1): number | null {
     const next = this.#milestoneEvents.findIndex((event) => event > from);

@@ -16,6 +16,7 @@ import type { RunFacts, SelectedRow, ViewedEvent, ExpandedLine } from '../state/
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
 import { isEventOfMessage } from './message-pane.js';
+import { guideEventBefore } from '../state/guide.js';
 import { filterOf, focusedList, type State } from '../state/state.js';
 import { shownPane, topPane } from '../state/view.js';
 import { type DecisionReasons, whyDecided } from '../../timeline/why-decided.js';
@@ -105,7 +106,9 @@ export class PastView {
       this.panes.highlightedEvent = this.#moment;
     }
     const moment = this.#moment;
-    const viewedEvent = describeMoment(moment, moment.cluster, true);
+    const beforeStep = guideEventBefore(state, moment.event) ?? timeline.steps.endBefore(moment.event);
+    const earlierViolations = timeline.violationsAt(beforeStep);
+    const viewedEvent = { ...describeMoment(moment, moment.cluster, true), earlierViolations };
     return {
       ...moment,
       // While a violation is open, use the verdict for the whole run. The verdict at a past event lacks the later

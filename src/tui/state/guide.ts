@@ -79,6 +79,13 @@ export function withStepOfEvent(state: State): State {
   return index === guide.index ? state : { ...state, guide: { ...guide, index, scrolledRows: 0 } };
 }
 
+/** If a step of the guide ends with `event`, returns the end of the one before it in this run, or 0. Else null. */
+export function guideEventBefore({ guide }: State, event: number): number | null {
+  const ends = guide?.steps.flatMap((step) => (step.target === undefined ? (step.event ?? []) : [])) ?? [];
+  const earlier = ends.filter((end) => end < event);
+  return ends.includes(event) ? maxOf(earlier, 0) : null;
+}
+
 export const guidePlace = ({ steps, index }: Guide): string => steps[index]?.place ?? `${index + 1} of ${steps.length}`;
 
 /** Shows the moment of a violation, in the view that is open. `index` counts violations from 0. */

@@ -261,8 +261,28 @@ describe('with acceptors that do not store their promises', () => {
     const firstVote = trace.findIndex(
       (each) => each.kind === 'step' && each.input.type === 'message' && each.input.message.type === 'accept',
     );
+    const restart = rowAfter((each) => each.kind === 'step' && each.input.type === 'boot' && each.incarnation > 1);
+    expect(restart).toBe('VIOLATED  a3 restarted and forgot that it promised ballot 1.p1');
     const row = headline(factsAt(feed, firstVote));
-    expect(row).toBe('VIOLATED  a3 restarted and forgot that it promised ballot 1.p1');
+    expect(row).toBe('VIOLATED  earlier · a3 restarts, and has forgotten its promise for 1.p1');
+  });
+
+  test('a step with several violations has the first', () => {
+    const lastPromise = trace.findLastIndex(
+      (each) => each.kind === 'step' && each.input.type === 'message' && each.input.message.type === 'prepare',
+    );
+    expect(headline(factsAt(feed, lastPromise + 1))).toMatch(/^VIOLATED {2}a3 promises ballot 1\.p1/);
+  });
+
+  test('a step has its own violation, though an earlier step is among its evidence', () => {
+    const lowVote = trace.findIndex(
+      (each) =>
+        each.kind === 'step' &&
+        each.node === 3 &&
+        each.input.type === 'message' &&
+        each.input.message.type === 'accept',
+    );
+    expect(headline(factsAt(feed, lowVote + 1))).toMatch(/^VIOLATED {2}a3 accepts x in ballot 1\.p0, although/);
   });
 
   test('the end names both values', () => {
