@@ -71,6 +71,16 @@ describe('the gallery', () => {
     expect(stdout).toContain('Progress: the highest ballot is 1.Amy');
   });
 
+  test('does not blame a change of members for a slot whose proposal is on its way', async () => {
+    const { stdout } = await runHere('gallery', 'fills-holes-early', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ decree: 2, state: 'undecided', obstacle: null });
+  });
+
+  test('says what the nodes of a verdict are', async () => {
+    const { stdout } = await runHere('gallery', 'proposes-over-reports', '--headless');
+    expect(stdout.replace(/\s+/g, ' ')).toContain('"nodes=" says whose records are the evidence');
+  });
+
   test('does not deny the ballots of a log that has proposed nothing', async () => {
     const { stdout } = await runHere('gallery', 'founds-alone', '--headless');
     expect(stdout).toContain('Progress: nothing has been proposed for this slot');

@@ -75,7 +75,8 @@ export async function showBrokenVersion(
 
 const ownAccountText =
   'Below each command, the nodes give their own account. A broken node may report "has votes from a quorum" ' +
-  "when it has not. The checker's evidence follows at the end.";
+  'when it has not. In the verdict, "nodes=" says whose records are the evidence, not who is at fault. ' +
+  "The checker's evidence follows at the end.";
 
 const brokenVersionJson = ({ name, sentence, breaks, known }: BrokenVersion) => ({ name, sentence, breaks, known });
 
@@ -106,14 +107,15 @@ function explainDecision(trace: readonly TraceRecord[]): DecisionReport {
   }
   const certificates = certifier.certificatesOf(decree);
   const isDecided = certificates.length > 0;
+  const progress = isDecided ? null : certifier.progressOf(decree);
   return {
     decree,
     state: isDecided ? 'decided' : 'undecided',
     certificates,
     violations,
     unknown,
-    obstacle: isDecided ? null : blockedReason.reasonText(),
-    progress: isDecided ? null : certifier.progressOf(decree),
+    obstacle: isDecided ? null : blockedReason.reasonText(progress),
+    progress,
   };
 }
 

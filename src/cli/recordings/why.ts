@@ -32,7 +32,7 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
     printNotice(`${file}: the end of the recording is missing`);
     decisionSearch.fold(summary.missingEndRecord);
   }
-  const { run, certifier, last, verdict } = decisionSearch.result();
+  const { run, certifier, finalReason, last, verdict } = decisionSearch.result();
   if (asked !== null && asked > last) {
     const place = decisionUnitOf(run.preset.configuration);
     return exitWithUsageError(`${file}: there is no ${place} ${asked}; ${decreeRangeText(place, last)}`);
@@ -40,6 +40,7 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
   const decree = asked ?? certifier.lastDecided() ?? last;
   const certificates = certifier.certificatesOf(decree);
   const isDecided = certificates.length > 0;
+  const progress = isDecided ? null : certifier.progressOf(decree);
   const answer: DecisionReport = {
     decree,
     state: isDecided ? 'decided' : 'undecided',
@@ -47,8 +48,8 @@ export async function runWhyCommand(file: string, decreeText: string | null, isJ
     ...(verdict.lostDisks === undefined ? {} : { lostDisks: verdict.lostDisks }),
     violations: verdict.violations,
     unknown: verdict.unknown,
-    obstacle: isDecided ? null : decisionSearch.blockedReasonText(),
-    progress: isDecided ? null : certifier.progressOf(decree),
+    obstacle: isDecided ? null : finalReason.reasonText(progress),
+    progress,
   };
   process.stdout.write(isJson ? `${JSON.stringify(answer)}\n` : formatReport(answer, run));
   return exitCodeOf(verdict, isDecided, run);
@@ -101,11 +102,13 @@ class DecisionSearch {
 
   result() {
     if (this.#run === null) throw new Error('the recording lacks its first line, which describes the run');
-    return { run: this.#run, certifier: this.#certifier, last: this.#last, verdict: this.#judge.verdict() };
-  }
-
-  blockedReasonText(): string | null {
-    return this.#finalReason.reasonText();
+    return {
+      run: this.#run,
+      certifier: this.#certifier,
+      finalReason: this.#finalReason,
+      last: this.#last,
+      verdict: this.#judge.verdict(),
+    };
   }
 }
 

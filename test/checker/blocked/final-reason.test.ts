@@ -30,7 +30,7 @@ const down = 'a3 and a4 are down. Only 1 of 3 acceptors can vote, but a quorum n
 function obstacleInHindsight(records: readonly TraceRecord[], of: Decree): string | null {
   const finalReason = new FinalBlockedReason(of);
   for (const record of records) finalReason.fold(record);
-  return finalReason.reasonText();
+  return finalReason.reasonText(null);
 }
 
 describe('the final reason', () => {
