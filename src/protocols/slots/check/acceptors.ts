@@ -221,8 +221,8 @@ export class Acceptors {
   }
 }
 
-// Collects the membership configurations that the nodes report. All nodes must agree on each configuration (R5 in
-// "Paxos Made Moderately Complex"), since the configuration defines a slot's quorums.
+// Collects the membership configurations that the nodes report. All nodes must agree on each configuration, since
+// it defines a slot's quorums.
 
 type KnownConfiguration = ValueWithEvidence<MemberConfiguration> & { readonly node: NodeId | null };
 
