@@ -95,6 +95,16 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     expect(chromium.problems).toEqual([]);
   });
 
+  test("a node's card says that it is killed at the row of the kill, which has the number of its address", async () => {
+    await openRun2('#event-187');
+    await click(drawn(' p2 '));
+    expect(await tab.evaluate(`Boolean(${drawn('killed')})`)).toBe(false);
+    await tab.keyboard.press('X');
+    await waitFor(tab, `${textOf('sentence')} === 'p2 is killed (SIGKILL).' && !${isMoving}`);
+    expect(await tab.evaluate(`${drawn('killed')}?.textContent`)).toContain('killed');
+    expect(await shown('when')).toContain('event 188 ');
+  });
+
   test('a message is selected by a click or by keys, and can be followed or lost', async () => {
     await openRun2('#event-187');
     await click(drawn('p2 accept 57'));
@@ -193,6 +203,13 @@ describe.skipIf(lacksUnless(chromiumPath !== null, 'a Chromium that starts'))('i
     await run('export', file('disks.ndjson'), '--as', 'html', '--out', file('disks.html'));
     await open(file('disks.html'));
     expect(await tab.evaluate('document.body.innerText')).toMatch(/more disks were lost.*This run violates/s);
+  });
+
+  test('the tick for promises allows for the disk that a3 has lost', async () => {
+    await run('lecture', 'disk', '--handout', file('disk'));
+    await open(file('disk/run-2.html'), '#event-61');
+    await waitFor(tab, `${textOf('outcome')}.includes('has forgotten its promise')`);
+    expect(await shown('properties')).toContain('✓ no acceptor lowered or forgot its promised ballot, unless it lost');
   });
 
   test('in the playground, a click selects a friend or a message, and the keys act on it', async () => {

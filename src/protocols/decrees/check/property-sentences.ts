@@ -5,7 +5,7 @@ export const decreePropertySentences = {
   agreement: 'no two different values were chosen or decided in the same decree',
   validity: 'every proposed or decided value was submitted by a client',
   integrity: 'no node changed its decision, even after a restart',
-  'promise-monotone': 'no acceptor lowered or forgot its promised ballot, even after a restart',
+  'promise-monotone': 'no acceptor lowered or forgot its promised ballot, unless it lost its disk and stopped voting',
   'accept-respects-promise':
     'no acceptor voted in a ballot below its promise, and each vote was on disk before it was sent',
   'one-value-per-ballot': 'no ballot was used for two different values',

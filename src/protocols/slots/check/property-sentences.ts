@@ -45,7 +45,7 @@ const properties = {
     broadcastSentence: 'each quorum consisted of members of this cluster that had not lost their disks',
   },
   'promise-monotone': {
-    sentence: 'no acceptor lowered or forgot its promised ballot, even after a restart',
+    sentence: 'no acceptor lowered or forgot its promised ballot, unless it lost its disk',
     needsOnlyDecisions: true,
   },
   'accept-respects-promise': {
@@ -53,9 +53,9 @@ const properties = {
     needsOnlyDecisions: true,
   },
   'votes-kept': {
-    sentence: 'each acceptor kept its votes on disk, until a snapshot replaced that part of the log',
+    sentence: 'each acceptor kept its votes on disk, until a snapshot replaced them or it lost its disk',
     needsOnlyDecisions: false,
-    broadcastSentence: 'no acceptor forgot a value that it had accepted, even after a restart',
+    broadcastSentence: 'no acceptor forgot a value that it had accepted, unless it lost its disk',
   },
   'one-value-per-ballot': {
     sentence: 'no ballot was used for two different values in one slot',
