@@ -10,6 +10,7 @@ import type { RunFacts } from '../tui/state/facts.js';
 import { flightText } from '../tui/state/selected-message.js';
 import { chosenProposalIn } from '../views/cluster/outcome.js';
 import type { Flight } from '../views/trace/flights.js';
+import { comesLaterThan } from '../views/trace/messages.js';
 import { messageKeyText } from '../views/trace/step.js';
 import type { RunStory } from './run-story.js';
 
@@ -62,6 +63,7 @@ export function factsAt(story: RunStory, row: number, moment: PastMoment): RunFa
     pendingRecordCount: 0,
     events: story.feed.timeline,
     viewedEvent: { event, atMs, nodeLabel: '', text: '', hasNoLogLine: false, isPast: true, earlierViolations },
+    comesLater: comesLaterThan(event, story.feed.messages),
     pace: cluster.pace,
     clockSpeed: cluster.clockSpeed,
     clockState: null,

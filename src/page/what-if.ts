@@ -229,6 +229,8 @@ export class Replay {
     const receiver = labelOf(this.configuration, to);
     const arrival = this.#arrivals.get(messageKeyText(key))?.at(-1);
     const node = cluster.nodes.get(to);
+    if (fate.end === 'no receiver' && state === 'flying')
+      return `${receiver} restarts while this message is on its way`;
     if (node === undefined || !isAlive(node)) return `${receiver} is down, so this message reaches nobody`;
     if (fate.end === 'no receiver' || (arrival?.wasDown === true && arrival.recordCount < event))
       return `this message was lost while ${receiver} was down`;

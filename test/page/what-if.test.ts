@@ -205,6 +205,23 @@ test('nothing is offered for a message to a dead node', async () => {
   expect(branch.replay.whyMessageIsFixed(flight, momentAt(branch.story, branch.row))).toMatch(/^a4 is down/);
 });
 
+test('a message that outlasts the restart of its receiver stays on its way', async () => {
+  const { story, row, whatIf } = await openedRun2();
+  const { event } = momentAt(story, row);
+  const branch = branchWith(whatIf, [kill(4, event), { verb: 'restart', node: 4 as NodeId, event: event + 2 }]);
+  const { flight } = messagesAt(story, row).find(({ flight }) => flight.to === 4) ?? expect.fail();
+  const arrivalRow = branch.story.rowAfter(branch.story.arrivalOf(flight) ?? expect.fail('it does not arrive'));
+  const killRow = branch.changes[0]?.row ?? 0;
+  expect(arrivalRow).toBeGreaterThan(killRow + 1);
+  for (let each = killRow; each < arrivalRow; each++) {
+    const shown = messagesAt(branch.story, each).find(({ key }) => key === messageKeyText(flight.key))?.flight;
+    expect(shown?.state).toBe('flying');
+    expect(branch.replay.whyMessageIsFixed(shown ?? flight, momentAt(branch.story, each))).toBe(
+      'a4 restarts while this message is on its way',
+    );
+  }
+});
+
 test('nothing is offered for a message that a planned crash keeps from leaving', async () => {
   const crashes = [{ node: 0 as NodeId, point: 'before-send', on: 'prepare', nth: 2 }] as const;
   const records: TraceRecord[] = [];

@@ -5,13 +5,11 @@ import { decreeNumber, type NodeId, type Proposal } from '../../paxos/ballot.js'
 import { decisionUnitOf } from '../../paxos/configuration.js';
 import { coversEvent, type RowSources } from '../../views/diagram/rows.js';
 import { unloggedEventText } from '../../views/sentences/event-log.js';
-import { decreeOfMessage, messagesKnownAt } from '../../views/trace/messages.js';
+import { comesLaterThan, decreeOfMessage, messagesKnownAt } from '../../views/trace/messages.js';
 import { diagramNamesOf, rowSentence, turningPointWords } from '../../views/diagram/row-text.js';
 import type { ClusterView } from '../../views/trace/node-view.js';
 import type { SlotsView } from '../../views/trace/slots.js';
 import type { TrafficView } from '../../views/trace/traffic.js';
-import type { MessageKey } from '../../paxos/node-runner.js';
-import { messageKeyText } from '../../views/trace/step.js';
 import type { RunFacts, SelectedRow, ViewedEvent, ExpandedLine } from '../state/facts.js';
 import type { RecordFeed } from '../../timeline/feed.js';
 import { type LivePanes, createLivePanes } from './live-panes.js';
@@ -45,8 +43,7 @@ export class PastView {
    * unavailable, this is the nearest available state.
    */
   #moment: (PastMoment & { readonly requestedEvent: number }) | null = null;
-  /** The messages whose state changes after the moment. Made when the moment needs it. */
-  #changingKeys: ReadonlySet<string> | null = null;
+  #comesLater: RunFacts['comesLater'];
   #row: SelectedRow | null = null;
   #line: ExpandedLine | null = null;
   #why: { readonly key: string; readonly why: DecisionReasons } | null = null;
@@ -90,7 +87,7 @@ export class PastView {
     const isEarlier = this.#moment !== null && this.#moment.event < Math.min(state.atEvent, timeline.total);
     if (this.#moment === null || isEarlier || this.#moment.requestedEvent !== state.atEvent) {
       this.#moment = { ...timeline.momentAt(state.atEvent), requestedEvent: state.atEvent };
-      this.#changingKeys = null;
+      this.#comesLater = comesLaterThan(this.#moment.event, this.#feed.messages);
       const { eventLog, messages, turns } = this.#moment;
       const { shownEvents } = this.#feed;
       const shown = {
@@ -122,17 +119,6 @@ export class PastView {
       comesLater: this.#comesLater,
     };
   }
-
-  /** Only its receiver can change the state of a message that was given up, be it only by holding it. */
-  readonly #comesLater = (key: MessageKey): boolean => {
-    const event = this.#moment?.event ?? Infinity;
-    this.#changingKeys ??= new Set(
-      this.#feed.messages.messages
-        .filter(({ stateEvent }) => stateEvent > event)
-        .map((each) => messageKeyText(each.key)),
-    );
-    return this.#changingKeys.has(messageKeyText(key));
-  };
 
   /** What the cursors of the panes are at. */
   selection(state: State): Pick<RunFacts, 'selectedRow' | 'selectedSlot' | 'selectedLine' | 'isListEmpty'> {

@@ -376,6 +376,20 @@ export function decreeRangeOf(message: Message): { readonly first: number; reado
   }
 }
 
+/**
+ * Returns the test of whether a message whose receiver has ended still reaches it after `event`. Only its receiver can
+ * change the state of a message that was given up, be it only by holding it.
+ */
+export function comesLaterThan(event: number, { messages }: MessagesView): (key: MessageKey) => boolean {
+  let changingKeys: ReadonlySet<string> | null = null;
+  return (key) => {
+    changingKeys ??= new Set(
+      messages.filter(({ stateEvent }) => stateEvent > event).map((each) => messageKeyText(each.key)),
+    );
+    return changingKeys.has(messageKeyText(key));
+  };
+}
+
 export function isMessageAbout(message: Message, decree: number): boolean {
   const range = decreeRangeOf(message);
   return range !== null && decree >= range.first && decree < range.first + range.count;
