@@ -208,13 +208,31 @@ describe('in a simulated log, after a delay', () => {
       'Undone for r2: stop. Nothing to undo: r1 is already running again.',
     ],
     [[...':wipe r1', 'enter'], 'Cannot undo the wipe of r1. Press u again to undo the change before it.'],
-    [[...':restart r1 r2', 'enter'], expect.stringContaining('Cannot undo the restart of r1.')],
+    [[...':restart r1 r2', 'enter'], expect.stringContaining('Cannot undo "restart" for r1 and r2.')],
+    [
+      [...':stop r1 r2', 'enter', ...':restart r1 r2', 'enter'],
+      'Nothing to undo: r1 and r2 are already running again.',
+    ],
   ])('one u is about the whole of %j, and the next one ends the delay', { tags: 'slow' }, async (keys, notice) => {
     const undo = await openAfter(...keys);
     expect(await undo()).toEqual({ notice, left: ['delay 50ms'] });
     expect(await undo()).toEqual(delayEnds);
   });
 });
+
+test.each(['slow-disk all 200ms', 'lie all'])(
+  'u after %s leaves out the client, which has refused it',
+  async (text) => {
+    const { store, type, pass } = await openDashboard('run3');
+    await pass(2_000);
+    await type(...`:${text}`, 'enter');
+    await pass(100);
+    await type('u');
+    expect(store.state.notice?.text).toMatch(/^Undone for [^.]+\.$/);
+    await pass(100);
+    expect(faultsInForce(store.facts)).toEqual([]);
+  },
+);
 
 test('u does not take a dropped message for the hold before it', async () => {
   const { store, type, pass } = await openDashboard('replicas');

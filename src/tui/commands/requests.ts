@@ -1,7 +1,7 @@
 /** Sends the user's requests, such as a kill or a proposal, to the session, and shows its answers. */
 import { isPauseRequest, type SessionAnswer, type SessionRequest } from '../../schema/session.js';
 import { isProcessRequest } from '../state/pending-requests.js';
-import type { RequestCommand, ScreenCommand, UndoableChange } from '../state/state.js';
+import type { RequestCommand, ScreenCommand, SingleChange, UndoableChange } from '../state/state.js';
 import type { Store } from '../store.js';
 import type { CommandContext, OpenRun } from './context.js';
 import { loadingRecordsMin } from '../state/facts.js';
@@ -59,7 +59,7 @@ export async function sendRequests(
   const [first] = refusals.values();
   const { doneText, undoableChange = null } = command;
   if (first === undefined || refusals.size < command.requests.length)
-    showTaken(store, run, { text: doneText, undoableChange });
+    showTaken(store, run, { text: doneText, undoableChange: withoutRefused(undoableChange, [...refusals.keys()]) });
   if (first !== undefined)
     store.dispatch({
       type: 'refused',
@@ -67,6 +67,15 @@ export async function sendRequests(
       requests: [...refusals.keys()],
     });
   if (command.releasesRest === true) lateReleases?.begin();
+}
+
+/** A node that has refused its part of a group has nothing to undo. */
+function withoutRefused(change: UndoableChange | null, refused: readonly SessionRequest[]): UndoableChange | null {
+  if (change?.type !== 'group') return change;
+  const isRefused = (part: SingleChange): boolean =>
+    'node' in part && refused.some((request) => 'node' in request && request.node === part.node);
+  const changes = change.changes.filter((part) => !isRefused(part));
+  return changes.length === 0 ? null : { ...change, changes };
 }
 
 /** The present on the clock of the records. The screen may be behind it, and a quiet cluster has no recent record. */

@@ -40,6 +40,7 @@ import {
   type State,
   type Transition,
   transitionTo,
+  type UndoableChange,
   withFooterNotice,
   type ParsedCommand,
   parsedCommands,
@@ -167,21 +168,23 @@ export function healNetwork(state: State, facts: RunFacts): RequestCommand {
   );
 }
 
+/** Why a change stays. */
+type UndoObstacle = 'final' | 'changed' | 'by hand' | 'running';
+
 /** Returns the command that reverts a change, or the reason why there is none. */
-function undoFaultChange(state: State, facts: RunFacts, deed: SingleChange): RequestCommand | string {
-  if (deed.type === 'final') return `Cannot undo ${deed.text}. Press u again to undo the change before it.`;
-  const changedText = `Cannot undo "${deed.text}". Something else has changed the faults since you did that.`;
+function undoFaultChange(state: State, facts: RunFacts, deed: SingleChange): RequestCommand | UndoObstacle {
+  if (deed.type === 'final') return 'final';
   if (deed.type === 'network') {
     const now = expectedNetworkFaults(state, facts);
     const after = undoNetworkFaults(now, deed);
-    if (after === null) return changedText;
+    if (after === null) return 'changed';
     const doneText = undoneText(networkFaultsOnlyIn(now, after), networkFaultsOnlyIn(after, now), facts);
     return { type: 'request', request: { type: 'faults', ...after }, doneText };
   }
   const node = expectedNode(state, facts, deed.node);
-  if (node === null) return changedText;
+  if (node === null) return 'changed';
   if (deed.type === 'within') {
-    if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return changedText;
+    if (!isEqual(currentNodeFault(deed.after.type, node), deed.after)) return 'changed';
     const ended = { ...deed.after, node: deed.node };
     const request = { ...deed.before, node: deed.node };
     const doneText = undoneText([ended].filter(isActiveFault), [request].filter(isActiveFault), facts);
@@ -189,14 +192,37 @@ function undoFaultChange(state: State, facts: RunFacts, deed: SingleChange): Req
   }
   const doneText = deed.undoneText;
   if (deed.type === 'end') {
-    if (facts.cluster.isManuallyStarted) return `Cannot undo ${deed.text}. Start it again in its own terminal.`;
+    if (facts.cluster.isManuallyStarted) return 'by hand';
     return isAlive(node)
-      ? `Nothing to undo: ${node.label} is already running again.`
+      ? 'running'
       : { type: 'request', request: { type: 'restart', node: deed.node, wipe: false }, doneText };
   }
   return node.processState === 'paused'
     ? { type: 'request', request: { type: 'resume', node: deed.node }, doneText }
-    : changedText;
+    : 'changed';
+}
+
+/** Says why the changes in `stuck`, which are parts of `deed`, stay. */
+function obstacleText(
+  obstacle: UndoObstacle,
+  { deed, stuck }: { readonly deed: UndoableChange; readonly stuck: readonly SingleChange[] },
+  facts: RunFacts,
+): string {
+  const nodes = stuck.flatMap((each) => ('node' in each ? (each.node ?? []) : []));
+  const whom = formatNodes(nodes, (node) => nodeLabelIn(facts, node));
+  const isOne = stuck.length === 1;
+  const { text } = stuck[0] ?? deed;
+  const cannotUndo = (one: string): string => `Cannot undo ${isOne ? one : `"${deed.text}" for ${whom}`}.`;
+  switch (obstacle) {
+    case 'final':
+      return `${cannotUndo(text)} Press u again to undo the change before it.`;
+    case 'changed':
+      return `${cannotUndo(`"${text}"`)} Something else has changed the faults since you did that.`;
+    case 'by hand':
+      return `${cannotUndo(text)} Start ${isOne ? 'it' : 'each'} again in its own terminal.`;
+    case 'running':
+      return `Nothing to undo: ${whom} ${isOne ? 'is' : 'are'} already running again.`;
+  }
 }
 
 const networkFaultsOnlyIn = (one: NetworkFaults, other: NetworkFaults): readonly Fault[] =>
@@ -294,9 +320,12 @@ export function undoLastChange(state: State, facts: RunFacts): Transition {
   const deed = state.undoableChanges.at(-1);
   if (deed === undefined) return transitionTo(state);
   const left = { ...state, undoableChanges: state.undoableChanges.slice(0, -1) };
-  const results = (deed.type === 'group' ? deed.changes : [deed]).map((each) => undoFaultChange(state, facts, each));
+  const changes = deed.type === 'group' ? deed.changes : [deed];
+  const results = changes.map((each) => undoFaultChange(state, facts, each));
   const commands = results.filter((each) => typeof each !== 'string');
-  const reason = results.find((each) => typeof each === 'string') ?? '';
+  const obstacle = results.find((each) => typeof each === 'string');
+  const stuck = changes.filter((_, index) => results[index] === obstacle);
+  const reason = obstacle === undefined ? '' : obstacleText(obstacle, { deed, stuck }, facts);
   if (commands.length === 0) return transitionTo(withFooterNotice(left, reason, 'warning'));
   const requests = commands.map(({ request }) => request);
   const forgetful =

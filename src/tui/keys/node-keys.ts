@@ -61,7 +61,7 @@ export const restartNode = (
   doneText: `${node.label} restarts ${restartStateText(wipe, facts)}. ${advice ?? ''}`.trimEnd(),
   // The restart of a dead node with its data is no fault.
   ...((wipe || isAlive(node)) && {
-    undoableChange: { type: 'final', text: `the ${wipe ? 'wipe' : 'restart'} of ${node.label}` },
+    undoableChange: { type: 'final', text: `the ${wipe ? 'wipe' : 'restart'} of ${node.label}`, node: node.node },
   }),
 });
 
