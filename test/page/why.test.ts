@@ -3,6 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import { certificateLines } from '../../src/checker/certificate/certificate-sentences.js';
 import { reasonsAt, runStoryOf } from '../../src/page/run-story.js';
+import { createMachine } from '../../src/protocols/machines.js';
+import type { TraceRecord } from '../../src/schema/trace.js';
+import { runPreset } from '../../src/sim/seeds/run-seed.js';
+import { rowSentence } from '../../src/views/diagram/row-text.js';
+import { presetWith } from '../tui/scene.js';
 import { testSeeds } from '../seeds.js';
 import { simulatedRecords } from './simulated-records.js';
 
@@ -26,6 +31,21 @@ describe.each(['replicas', 'multicast'])('%s', (name) => {
       if (reasons?.certificates.length === 0) expect(reasons.decree).toBeGreaterThanOrEqual(chosenBelow);
     }
   });
+});
+
+test('with several decrees, it is the decree that the row names', async () => {
+  const opens = '[{at: 2s, do: next decree tea}, {at: 2s, do: next decree milk}]';
+  const preset = await presetWith('run3', [`faults=${opens}`]);
+  const records: TraceRecord[] = [];
+  const onRecord = (record: TraceRecord) => records.push(record);
+  runPreset({ preset, seed: 1, createMachine, onRecord });
+  const story = runStoryOf(records);
+  const named = story.rows.flatMap((each, row) => {
+    const [, decree] = /\(decree (\d+)\)/.exec(rowSentence(each, story.diagramNames)) ?? [];
+    return decree === undefined ? [] : { row, decree: Number(decree) };
+  });
+  expect(new Set(named.map(({ decree }) => decree)).size).toBeGreaterThan(1);
+  expect(named.map(({ row }) => ({ row, decree: reasonsAt(story, row)?.decree }))).toEqual(named);
 });
 
 test('a row that is about several slots, or none, has no explanation', async () => {

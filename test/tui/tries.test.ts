@@ -118,6 +118,7 @@ describe('the row follows its user', () => {
     ['replicas', 'p put name bob', 'Try 1/8 When it is answered, propose "get name" (p).'],
     ['replicas', 'p put "my key" 1', `Try 1/8 When it is answered, propose 'get "my key"' (p).`],
     ['replicas', 'p put name bob; wait; p get name; wait', 'Try 2/8 Select the LEADER'],
+    ['replicas', 'p put name bob; wait; p get name', 'Try 1/8 Watch what "get name" returns.'],
     ['replicas', 'p put name bob; wait; p get other; wait', 'Try 1/8 Now propose "get name" (p).'],
     ['replicas', 'p put name bob; wait; p delete name; wait', 'Try 1/8 Propose "put B 1"'],
     ['replicas', 'obey 2; p put B 7; wait', 'Try 4/8 Select r0, and restart it (r)'],

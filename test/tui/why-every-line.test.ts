@@ -166,6 +166,16 @@ describe('in a log with four slots', () => {
     expect(frameOf(user.store).rows.join('\n')).not.toContain(text);
   });
 
+  test('a filter finds a slot within a range of no-ops', async () => {
+    const user = await openWith(...':wipe r2', 'enter');
+    await user.wait(5_000);
+    await user.type(...':members remove r2 add r2', 'enter');
+    await user.wait(5_000);
+    await user.type('2', ...filter('slot 20'));
+    const text = frameOf(user.store).rows.join('\n');
+    for (const verb of ['fills', 'accepts no-ops', 'decides no-ops', 'executes no-ops']) expect(text).toContain(verb);
+  });
+
   test('y under a filter of the diagram does not wait for a frame', async () => {
     const { store } = await openWith();
     store.handleKeyPresses(

@@ -96,7 +96,7 @@ export const isOwnValueRead = (now: ClusterView, start: TryStart): boolean =>
 export function putAndGetLine(now: ClusterView, start: TryStart): string {
   const naming = (operation: string | undefined, line: (read: string) => string): string =>
     lineNaming(`get ${verbAndKeyOf(operation).key}`, (read) => line(quotedUnlessNumber(read)));
-  const watching = (): string => naming(now.typedCommand?.operation, (read) => `Watch: ${read} returns your value.`);
+  const watching = (): string => naming(now.typedCommand?.operation, (read) => `Watch what ${read} returns.`);
   if (isOwnValueRead(now, start)) return watching();
   const write = ownRequestsOf(now, start).findLast(({ text }) => verbAndKeyOf(text).verb !== 'get');
   const { verb, key } = verbAndKeyOf(write?.text);

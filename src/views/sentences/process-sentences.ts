@@ -3,6 +3,7 @@ import type { PaceName } from '../../faults/pace.js';
 import { delayTexts, formatRatio } from '../../faults/grammar/fault-grammar.js';
 import { isEqual } from '../../faults/grammar/fault.js';
 import type { NodeId } from '../../paxos/ballot.js';
+import type { Input } from '../../paxos/effect.js';
 import { type CutRule, isCutRule } from '../../faults/rules.js';
 import type { BurstLoss, FaultRule, FaultSettings } from '../../faults/settings.js';
 import { faultOfEvent, isNodeFaultEvent } from '../../schema/node-faults.js';
@@ -78,8 +79,13 @@ export function processSentence(
 }
 
 /** Every node's log shows this line. So what the node finds on its disk gets another one. */
-export const restartSentence = (incarnation: number, hasDisk = true): Sentence =>
-  fault(info(`${restartText(incarnation)}${hasDisk ? '' : ' without its disk'}`));
+export const restartSentence = (incarnation: number): Sentence => fault(info(restartText(incarnation)));
+
+/** A restart of a node that has lost its disk, now or before an earlier start. An empty disk does not tell which. */
+export function restartAfterLossSentence({ incarnation, recovered }: Extract<Input, { type: 'boot' }>): Sentence {
+  const disk = recovered.length === 0 ? 'without its original disk' : 'with its new disk';
+  return fault(info(`${restartText(incarnation)} ${disk}`));
+}
 
 export const recoveredSentence = (held: string): Sentence =>
   info(held === '' ? 'finds nothing on its disk' : `finds on its disk ${held}`);

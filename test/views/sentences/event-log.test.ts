@@ -196,7 +196,7 @@ describe('restarts and exits', () => {
     script.restarts(a4, [], false);
     expect(lastOf(script, 'warning')).toBe('a4 has forgotten its promises and ballots, so it must not vote or propose');
     script.restarts(c6, [], false);
-    expect(lastOf(script, 'info')).toBe('c6 restarts without its disk');
+    expect(lastOf(script, 'info')).toBe('c6 restarts without its original disk');
   });
 
   test.each([

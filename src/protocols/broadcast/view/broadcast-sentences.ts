@@ -2,7 +2,11 @@
 import type { Effect, Input } from '../../../paxos/effect.js';
 import type { StepRecord } from '../../../schema/trace.js';
 import { formatNodes } from '../../../views/words/words.js';
-import { recoveredSentence, restartSentence } from '../../../views/sentences/process-sentences.js';
+import {
+  recoveredSentence,
+  restartAfterLossSentence,
+  restartSentence,
+} from '../../../views/sentences/process-sentences.js';
 import { staged, summaryOf } from '../../../views/sentences/value-phrases.js';
 import { phrase } from '../../../views/words/phrase.js';
 import { contentsOfAnswers, decidedValuesOf } from '../../slots/view/message-values.js';
@@ -67,13 +71,15 @@ const valuesPhrase = (values: readonly string[], stage: ValueStage): LogPhrase =
   staged(summaryOf({ values, isBytes: true }), stage);
 
 function bootSentences(
-  { incarnation, recovered, canVote }: Extract<Input, { type: 'boot' }>,
+  boot: Extract<Input, { type: 'boot' }>,
   { record, ballotText }: LogSentenceContext,
 ): readonly Sentence[] {
+  const { incarnation, recovered, canVote } = boot;
   if (incarnation === 1 && recovered.length === 0) return [debug('starts')];
   const group = groupOf(record.node);
   const needsDisk = group === 'acceptors' || group === 'proposers';
-  const starts = incarnation === 1 ? info('starts') : restartSentence(incarnation, canVote || !needsDisk);
+  const restarts = canVote || !needsDisk ? restartSentence(incarnation) : restartAfterLossSentence(boot);
+  const starts = incarnation === 1 ? info('starts') : restarts;
   if (group === 'clients')
     return [
       starts,

@@ -1,7 +1,7 @@
 /** Writes the event log of single decrees, and remembers the votes and submissions that its sentences name. */
 import { keepNewest } from '../../../collections/update.js';
 import type { Message } from '../../../paxos/message.js';
-import { type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
+import { aboutSlots, type Naming, type Narrator, type Sentence, info } from '../../../views/sentences/sentence.js';
 import { DecreeReferee } from '../../../views/trace/decree-referee.js';
 import { PendingSubmissions } from './pending-submissions.js';
 import type { Preset } from '../../../schema/preset.js';
@@ -35,7 +35,8 @@ export class DecreeNarrator implements Narrator {
   describe(record: TraceRecord, { label, ballotText, textOf }: Naming): readonly Sentence[] | null {
     if (record.kind === 'decree') {
       this.decree = record.decree;
-      return [info(`decree ${record.decree} begins: the nodes run Paxos to agree on one more value`)];
+      const begins = info(`decree ${record.decree} begins: the nodes run Paxos to agree on one more value`);
+      return [aboutSlots([record.decree], begins)];
     }
     if (record.kind !== 'step') return null;
     const { referee, submissions } = this;

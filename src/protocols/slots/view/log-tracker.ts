@@ -13,6 +13,7 @@ import {
 } from '../../../paxos/ballot.js';
 import { configurationKey, type MemberConfiguration } from '../../../paxos/members.js';
 import type { LogSettings } from '../../../paxos/settings/log-settings.js';
+import type { ClientPlan } from '../../../schema/preset.js';
 import type { StepRecord, TraceRecord } from '../../../schema/trace.js';
 import { ClientSessions } from '../../../views/trace/slots.js';
 import { type Summary, summaryOf } from '../../../views/sentences/value-phrases.js';
@@ -73,6 +74,7 @@ export class LogTracker {
     readonly judge: StepJudge | null,
     /** Null in a replicated log. */
     readonly acceptorsMax: number | null,
+    readonly plans: readonly ClientPlan[],
   ) {}
 
   /** Whether values are bytes, as in a broadcast. */
@@ -85,7 +87,7 @@ export class LogTracker {
   }
 
   fork(): LogTracker {
-    const fork = forkInto(new LogTracker(this.settings, null, this.acceptorsMax), this);
+    const fork = forkInto(new LogTracker(this.settings, null, this.acceptorsMax, this.plans), this);
     for (const [node, { ballot, votersBySlot, decidedSlots }] of this.votes)
       fork.votes.set(node, { ballot, votersBySlot: new Map(votersBySlot), decidedSlots: new Set(decidedSlots) });
     return fork;

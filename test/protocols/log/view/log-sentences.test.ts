@@ -5,6 +5,7 @@ import type { TraceRecord } from '../../../../src/schema/trace.js';
 import { createEventLog } from '../../../../src/views/sentences/event-log.js';
 import type { SentenceLevel } from '../../../../src/views/sentences/sentence.js';
 import { b } from '../../../checker/trace-script.js';
+import { openDashboard } from '../../../tui/simulated-dashboard.js';
 import { batch, c4, LogScript, r0, r1, r2, r3, slotOf } from '../../../views/log-script.js';
 
 /** Returns each sentence with its node's label, like the output of a headless run without the times. */
@@ -112,6 +113,17 @@ test('a redirected client is logged as asking the leader, not as forwarding', ()
   expect(lines).toEqual(['c4 sends "get x" to r0, as r1 advises']);
 });
 
+test('a restarted client says that it starts its commands again, if the preset gives it any', async () => {
+  const { records, type, pass } = await openDashboard('replicas');
+  await pass(2_000);
+  await type(...':restart clients', 'enter');
+  await pass(2_000);
+  expect(linesOf(records).filter((line) => line.includes('new client'))).toEqual([
+    'c3 goes on as a new client, and starts its commands from the preset again',
+    'c4 goes on as a new client',
+  ]);
+});
+
 describe('a replica that restarts', () => {
   test('is logged with the state that its disk held', () => {
     const lines = added((script) => {
@@ -126,6 +138,11 @@ describe('a replica that restarts', () => {
       'r1 finds on its disk its promise for ballot 1.r0, ' +
         'its votes up to slot 5 and the decided values up to slot 4',
     ]);
+  });
+
+  test('again after a wipe is logged with what its new disk held', () => {
+    const lines = added((script) => script.restarts(r1, [{ type: 'log-promised', ballot: b('1.0') }], false));
+    expect(lines).toEqual(['r1 restarts with its new disk', 'r1 finds on its disk its promise for ballot 1.r0']);
   });
 
   test('with a different disk is logged as unable to vote', () => {

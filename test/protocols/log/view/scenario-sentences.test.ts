@@ -42,7 +42,7 @@ const rows: readonly (readonly [string, string, string?])[] = [
   ['a-resent-command-is-executed-once', 'so it asks all replicas', 'asks r1 instead'],
   ['a-late-acceptor-becomes-a-member', 'to save a new list of acceptors', 'new cluster, and asks a1, a2 and a3'],
   ['a-vote-counts-even-if-its-disk-is-lost', 'must not vote any more', 'no longer count'],
-  ['a-proposer-never-uses-a-reported-round', 'p1 restarts without its disk', 'p1 restarts.'],
+  ['a-proposer-never-uses-a-reported-round', 'p1 restarts without its original disk', 'p1 restarts.'],
   ['a-read-waits-for-adopted-proposals', 'votes: r1, r2. r1 reads its state', 'still leads. r1 learns'],
 ];
 
