@@ -5,13 +5,14 @@
 import type { Proposal } from '../../paxos/ballot.js';
 import type { Wording } from '../../paxos/configuration.js';
 import type { Message } from '../../paxos/message.js';
+import { decreeRangeOf } from '../trace/messages.js';
 import { hostedMessageNoun } from '../words/json-words.js';
 import { slotWords } from '../words/log-words.js';
 import { messageName } from '../words/message-words.js';
 import { phrase } from '../words/phrase.js';
 import { valueWords } from '../words/words.js';
 import { bodyPhrase } from './plain-sentences.js';
-import type { LogPhrase, ValueStage } from './sentence.js';
+import { aboutSlotRange, type LogPhrase, type Sentence, type ValueStage } from './sentence.js';
 import { named } from './value-phrases.js';
 
 /** For messages whose values the narrator does not name. */
@@ -68,4 +69,10 @@ export function messageNounPhrase(message: Message, { ballotText }: Wording): Lo
     default:
       return messageName(message.type);
   }
+}
+
+/** Marks a sentence as being about the decree or the slots of a message. */
+export function aboutMessage(message: Message, sentence: Sentence): Sentence {
+  const range = decreeRangeOf(message);
+  return range === null ? sentence : aboutSlotRange(range.first, range.count, sentence);
 }
