@@ -1,8 +1,9 @@
 /** Runs a search over seeds on a pool of threads. */
-import { Worker } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import { type SeedSearchOptions, SeedSearch, seedCountOf } from '../../sim/seeds/search.js';
 import type { Seeded, SeedFailure, SeedsReport } from '../../sim/seeds/seeds.js';
 import type { SeedTask } from './seeds-core.js';
+import { startTaskThread } from './task-thread.js';
 
 type SeedPoolOptions<Failure> = SeedSearchOptions<Failure> & {
   taskOf(seed: number): SeedTask;
@@ -26,9 +27,8 @@ export function startSeedPool<Failure extends Seeded = SeedFailure>(
   options: SeedPoolOptions<Failure>,
 ): SeedPool<Failure> {
   const search = new SeedSearch(options);
-  const threads = Array.from(
-    { length: Math.min(options.cores, seedCountOf(options)) },
-    () => new Worker(options.workerScriptUrl, { resourceLimits: { maxYoungGenerationSizeMb } }),
+  const threads = Array.from({ length: Math.min(options.cores, seedCountOf(options)) }, () =>
+    startTaskThread(options.workerScriptUrl, { maxYoungGenerationSizeMb }),
   );
   let isStopped = false;
   const { promise: settled, resolve, reject } = Promise.withResolvers<SeedsReport<Failure>>();
@@ -36,19 +36,19 @@ export function startSeedPool<Failure extends Seeded = SeedFailure>(
     isStopped = true;
     resolve(search.report);
   };
-  for (const thread of threads) thread.on('error', reject);
-  const runNextSeed = (thread: Worker): void => {
+  for (const { thread } of threads) thread.on('error', reject);
+  const runNextSeed = (port: MessagePort): void => {
     const seed = search.takeSeed();
     if (seed === null) return;
-    thread.once('message', (answer: SeedsReport<Failure>) => {
+    port.once('message', (answer: SeedsReport<Failure>) => {
       if (isStopped) return;
       search.add(seed, answer);
       if (search.isOver) stop();
-      else runNextSeed(thread);
+      else runNextSeed(port);
       options.onReport(search.report);
     });
-    thread.postMessage(options.taskOf(seed));
+    port.postMessage(options.taskOf(seed));
   };
-  for (const thread of threads) runNextSeed(thread);
-  return { done: settled.finally(() => Promise.all(threads.map((thread) => thread.terminate()))), stop };
+  for (const { port } of threads) runNextSeed(port);
+  return { done: settled.finally(() => Promise.all(threads.map(({ thread }) => thread.terminate()))), stop };
 }
