@@ -1,6 +1,6 @@
 /** Finds the objects that exist before any node does: those of JavaScript, and those of the user's modules. */
 import { types } from 'node:util';
-import { hiddenPartsOf } from './hidden-parts.js';
+import { hiddenPartsOf, variablesOf } from './hidden-parts.js';
 
 /** A file that imports a part of Node.js reaches all of it. The user's own objects are nearer, and come first. */
 const objectsMax = 100_000;
@@ -22,10 +22,9 @@ export function sharedObjectsOf(roots: readonly unknown[], functionsMax = 1_000)
     const objects = fresh.filter(isObject).filter((each) => !types.isProxy(each));
     const functions = objects.filter((each) => typeof each === 'function').slice(0, functionsLeft);
     functionsLeft -= functions.length;
-    const captured = hiddenPartsOf(functions).flatMap(({ own, modules }) => [
-      ...own.map(([, value]) => value),
-      ...modules.flatMap((variables) => Object.values(variables)),
-    ]);
+    const captured = hiddenPartsOf(functions).flatMap(({ own, modules }) =>
+      [...own, ...modules.flatMap(variablesOf)].map(([, value]) => value),
+    );
     reached = [...captured, ...objects.flatMap(partsOf)];
   }
   return shared;
