@@ -12,15 +12,21 @@ export type CopySource = { readonly script: string; readonly name: string; reado
 
 export const startCopy = (source: CopySource): ServingThread<CopyWork> => new ServingThread(source.script, source);
 
+export const noCopyText = (reason: string): string =>
+  `${reason}. Without a fresh copy of the file, no violation is confirmed, and nodes may share its variables unnoticed`;
+
+/** `warn` is told if there is no copy. */
 export const inCopiesOf =
-  (source: CopySource): InCopy =>
+  (source: CopySource, warn?: (text: string) => void): InCopy =>
   (name, ...given) => {
     let copy: ServingThread<CopyWork> | undefined;
     try {
       copy = startCopy(source);
       return Reflect.apply(copy.call, copy, [name, ...given]);
     } catch (error) {
-      return { ok: false, reason: `${source.name}: ${errorMessageOf(error)}` };
+      const reason = `${source.name}: ${errorMessageOf(error)}`;
+      warn?.(noCopyText(reason));
+      return { ok: false, reason };
     } finally {
       copy?.end();
     }

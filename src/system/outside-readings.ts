@@ -62,11 +62,11 @@ function signsAtRandom(given: unknown): boolean {
   return type === 'rsa' ? padding === crypto.constants.RSA_PKCS1_PSS_PADDING : type !== 'ed25519' && type !== 'ed448';
 }
 
-/** Call it before the code is loaded, which may keep such a function in a variable. */
-export function watchOutsideReadings(): OutsideReadings {
+/** Call it before the code is loaded, which may keep such a function in a variable. `counts` is asked at each reading. */
+export function watchOutsideReadings(counts = (): boolean => true): OutsideReadings {
   let latest: string | null = null;
   const note = (reading: string): void => {
-    latest = reading;
+    if (counts()) latest = reading;
   };
   const restorers = sources().flatMap(([prefix, owner, names, reads = () => true]) =>
     names.split(' ').map((name) => spyOn(owner, name, { label: `${prefix}${name}`, reads, note })),

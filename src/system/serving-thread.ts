@@ -1,4 +1,5 @@
 /** A thread whose functions are called like ordinary ones: the caller blocks until the result is there. */
+import { getCompileCacheDir } from 'node:module';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker, workerData } from 'node:worker_threads';
 import { errorMessageOf } from '../paxos/user-error.js';
 
@@ -20,9 +21,10 @@ const hasReplied = 1;
 const hasEnded = 2;
 
 const keeperLimitMs = 10_000;
-const noKeeperText =
-  `no thread for a fresh copy has started within ${keeperLimitMs / 1000} s; ` +
-  'a file that --require or --import loads must also run in a thread';
+const noKeeperText = `no thread for a fresh copy has started within ${keeperLimitMs / 1000} s`;
+
+/** Whether this code runs in such a thread. A user's file may have loaded our library there. */
+export const isInServingThread: boolean = Object(workerData).servingLink !== undefined;
 
 /** A file could not inherit `--input-type`, and `eval` would add globals such as `require`, which the user's code sees. */
 const urlOf = (program: string): string => `data:text/javascript,${encodeURIComponent(program)}`;
@@ -30,17 +32,18 @@ const urlOf = (program: string): string => `data:text/javascript,${encodeURIComp
 const threadUrl = urlOf(`
 import { createRequire } from 'node:module';
 import { workerData } from 'node:worker_threads';
-const { script, words } = workerData;
+const { script, words } = workerData.servingLink;
 process.argv = [process.execPath, script, ...words];
 createRequire(script)(script);`);
 
 /**
  * A caller that blocks gets no events, and would wait for ever for a thread that has run out of memory. So a second
- * thread starts the first, and reports its end.
+ * thread starts the first, and reports its end. This keeper has none of the caller's options, since a file that they
+ * preload may fail in a thread. It hands them on, but for those that Node.js refuses in a thread.
  */
 const keeperUrl = urlOf(`
 import { Worker, workerData } from 'node:worker_threads';
-const { link, errors } = workerData;
+const { link, errors, env, execArgv } = workerData;
 process.on('uncaughtException', (error) => errors.postMessage(String(error).split('\\n')[0]));
 process.on('exit', () => {
   Atomics.or(link.state, 0, ${hasEnded});
@@ -48,7 +51,15 @@ process.on('exit', () => {
 });
 Atomics.store(link.keeperState, 0, 1);
 Atomics.notify(link.keeperState, 0);
-new Worker(new URL(${JSON.stringify(threadUrl)}), { workerData: link, transferList: [link.port] });`);
+Object.assign(process.env, env);
+const options = { workerData: { servingLink: link }, transferList: [link.port], stdout: true };
+const start = (execArgv) => new Worker(new URL(${JSON.stringify(threadUrl)}), { ...options, execArgv }).stdout.resume();
+try {
+  start(execArgv);
+} catch (error) {
+  const refused = error.message.split(/[:,] /);
+  start(execArgv.filter((word) => !refused.includes(word)));
+}`);
 
 /** Arguments and results are copied by `structuredClone`. An error in the thread is thrown again, with its message. */
 export class ServingThread<Service> {
@@ -63,11 +74,18 @@ export class ServingThread<Service> {
   /** `script` is a CommonJS file that calls `serve`, which gets `start`. */
   constructor(script: string, start: unknown) {
     const [port, errors] = [this.#calls.port2, this.#errors.port2];
+    const cacheFolder = getCompileCacheDir();
     const words = process.argv.slice(2);
     const link: Link = { script, words, start, port, state: this.#state, keeperState: this.#keeperState };
-    this.#keeper = new Worker(new URL(keeperUrl), { workerData: { link, errors }, transferList: [port, errors] });
+    const env = { ...(cacheFolder && { NODE_COMPILE_CACHE: cacheFolder }), ...process.env };
+    this.#keeper = new Worker(new URL(keeperUrl), {
+      workerData: { link, errors, env, execArgv: [...process.execArgv] },
+      transferList: [port, errors],
+      env: {},
+      execArgv: [],
+    });
     this.#keeper.unref();
-    // A file that `--require` or `--import` loads may throw in a thread, before the keeper runs.
+    // The system may refuse another thread.
     this.#keeper.on('error', (error) => {
       this.#endText ??= errorMessageOf(error);
       Atomics.or(this.#state, 0, hasEnded);
@@ -118,7 +136,7 @@ type ResultOf<Method> = Method extends (...given: never) => infer Result ? Await
 
 /** In the thread: answers calls with the methods of the object that `create` resolves to. */
 export function serve<Start>(create: (start: Start) => Promise<object>): void {
-  const { start, port, state } = workerData as Link;
+  const { start, port, state } = workerData.servingLink as Link;
   const answer = async (work: () => unknown): Promise<void> => {
     try {
       port.postMessage({ result: await work() } satisfies Reply);

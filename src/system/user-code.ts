@@ -2,6 +2,7 @@
 import { setUserCodeWatch, type UserCodeWatch } from '../paxos/user-code-watch.js';
 import { callWatched, silenceExit } from './call-watch.js';
 import { beginCall, endCall, watchForEscapes } from './escaped-work.js';
+import type { OutsideReadings } from './outside-readings.js';
 import { inspectForPrivateFields } from './private-fields.js';
 import { captureConsole, type Print, setAssertsThrow } from './user-console.js';
 import { watchdog } from './watchdog.js';
@@ -23,6 +24,19 @@ type End = ReturnType<typeof watchdog>;
 /** Works like `watchdog`, and hands the lines that a step prints to `print`. */
 export const runUserCode = (step: () => boolean, limitMs: number, print: Print): End =>
   confined(print, () => watchdog(step, limitMs));
+
+/** Gives a `runUserCode` that notes whether the code has read the real clock or real randomness. */
+export function watchedForReadings(readings: OutsideReadings): { watchdog: typeof runUserCode; hasRead(): boolean } {
+  let hasRead = false;
+  const watched = (step: () => boolean) => (): boolean => {
+    // Between two steps, the watchdog itself reads the clock.
+    readings.take();
+    const goesOn = step();
+    hasRead ||= readings.take() !== null;
+    return goesOn;
+  };
+  return { watchdog: (step, limitMs, print) => runUserCode(watched(step), limitMs, print), hasRead: () => hasRead };
+}
 
 /** A node that takes no more steps than these is spared the thread of `callWatched`. */
 let timeoutsLeft = 100;

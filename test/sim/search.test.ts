@@ -72,10 +72,23 @@ test('with keepGoing, a violation counts for more than an earlier failure', { ta
   expect([seed > 1, seeds?.ran, verdict.violations[0]?.property]).toEqual([true, 40, 'agreement']);
 });
 
-test('the library warns of a protocol that does not repeat itself', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+const timing = (name: () => number) => ({
+  nodes: 1,
+  create: () => ({ start: () => [{ decide: 1 }, { timer: String(name()), afterMs: 1 }], timer: () => [] }),
+});
+
+test('a search is unknown if two runs of a seed differ', () => {
   let starts = 0;
-  const counting = { nodes: 1, create: () => ({ start: () => [{ decide: 1 }, { log: `${starts++}` }] }) };
-  expect(simulate({ protocol: counting, seeds: '11..12' }).verdict.holds).toBe(true);
+  expect(simulate({ protocol: timing(() => starts++), seeds: '11..12' })).toMatchObject({
+    verdict: { holds: false, text: expect.stringContaining('two runs of seed 11 first differ') },
+    seeds: { ran: 2, failed: 0 },
+  });
+});
+
+test('the library only warns if they differ by the real clock', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  expect(simulate({ protocol: timing(() => Number(process.hrtime.bigint())), seeds: '11..12' }).verdict.holds).toBe(
+    true,
+  );
   expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('two runs of seed 11 first differ')]);
 });

@@ -27,7 +27,7 @@ const reportFileSchema = v.object({
   command: textSchema,
   /** The preset's name, as printed in the summary. */
   name: textSchema,
-  /** Only in the report on a user's protocol: a digest of the protocol's file. */
+  /** Only in the report on a user's protocol: a digest of the protocol's file and its imports. */
   fileDigest: v.optional(textSchema),
   /** Only with `--steps`: a digest of the recorded steps. */
   stepsDigest: v.optional(textSchema),
@@ -55,6 +55,8 @@ const reportFileSchema = v.object({
   failed: countSchema,
   /** The failures with the lowest seed numbers, each with the lines to print. */
   failures: v.pipe(v.array(v.object({ seed: countSchema, code: countSchema, lines: textsSchema })), v.maxLength(100)),
+  /** Why safety is unknown for a user's protocol, even if no seed has failed. */
+  doubt: v.exactOptional(textSchema),
   /** What a dead node did to a protocol that need not survive it, in the lowest seed that tried. */
   survival: v.exactOptional(v.object({ seed: countSchema, text: textSchema })),
 });
@@ -76,6 +78,7 @@ export function mergeReports(one: SeedsReportFile, other: SeedsReportFile): Seed
     ...one,
     ...(other.deathTest && { deathTest: other.deathTest }),
     ...(survival && { survival }),
+    ...(one.doubt === undefined && other.doubt !== undefined && { doubt: other.doubt }),
     first: Math.min(one.first, other.first),
     last: Math.max(one.last, other.last),
     parts: mergeAdjacentRanges([...one.parts, ...other.parts]),
@@ -134,7 +137,9 @@ const worstExitCode = (failures: readonly ReportedFailure[]): number =>
   exitCodesBySeverity.find((code) => failures.some((failure) => failure.code === code)) ?? exitCodes.success;
 
 export const reportExitCode = (kept: SeedsReportFile): number =>
-  kept.failed === 0 && isNothingChecked(kept) ? exitCodes.verdictUnknown : worstExitCode(kept.failures);
+  kept.failed === 0 && (kept.doubt !== undefined || isNothingChecked(kept))
+    ? exitCodes.verdictUnknown
+    : worstExitCode(kept.failures);
 
 export type ReadReportResult =
   { readonly ok: true; readonly report: SeedsReportFile } | { readonly ok: false; readonly reason: string };

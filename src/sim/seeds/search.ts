@@ -85,10 +85,10 @@ export function endedEarlyText(seedsRun: number, range: SeedRange): string | nul
   return `the search ended after ${formatThousands(seedsRun)} of ${all}`;
 }
 
-/** The verdict of the run that stands for a search. It cannot hold for seeds that never ran. */
-export function verdictOfSearch(verdict: Verdict, endedEarly: string | null): Verdict {
-  if (endedEarly === null || verdict.state !== 'holds') return verdict;
-  return { ...verdict, state: 'unknown', unknown: [endedEarly] };
+/** A verdict cannot hold in spite of a doubt, as when some seeds of a search never ran. */
+export function doubtedVerdict(verdict: Verdict, doubt: string | null): Verdict {
+  if (doubt === null || verdict.state !== 'holds') return verdict;
+  return { ...verdict, state: 'unknown', unknown: [doubt] };
 }
 
 /** The failure to show: the first violation, or else the first of any kind. */

@@ -50,5 +50,5 @@ test('explore ends with a sentence if a preloaded file throws in a thread', asyn
   const shell = `"${process.execPath}" --require ./preload.cjs "${mainPath}" explore rivals.mjs --timers 0 --crash 0`;
   const program = start([], { shell, cwd });
   expect(await program.exit).toMatchObject({ code: 4 });
-  expect(program.stdout()).toContain('must also run in a thread');
+  expect(program.stdout()).toContain('process.chdir() is not supported');
 });

@@ -188,8 +188,8 @@ test.each([
   for (const saved of ['cli', 'library']) expect((await run(`sim ${name} --steps ${saved}.ndjson`)).code).toBe(1);
 });
 
-test('a protocol that is not deterministic gets a warning, and fails --repeat-every', async () => {
-  writeProtocol('chance.cjs', '[{ decide: 1 }, { log: id === 1 && (exports.count = (exports.count ?? 0) + 1) }]');
+test('a protocol with real randomness gets a warning, and fails --repeat-every', async () => {
+  writeProtocol('chance.cjs', '[{ decide: 1 }, { timer: String(id === 1 && Math.random()), afterMs: 1 }]');
   const sweep = 'sim chance.cjs --seeds 1..2 --cores 1';
   const [warned, failed] = await Promise.all([run(sweep), run(`${sweep} --repeat-every 2`)]);
   expect([warned.code, failed.code]).toEqual([0, 4]);

@@ -3,9 +3,8 @@ import type { CopySource } from '../../../library/protocol-copies.js';
 import { lacksReturn } from '../../../system/object-state/function-text.js';
 import { watchOutsideReadings } from '../../../system/outside-readings.js';
 import { serve } from '../../../system/serving-thread.js';
-import { runUserCode } from '../../../system/user-code.js';
-import { importSameModule } from '../../../system/user-module.js';
-import type { RunUserCode } from '../core/guarded-machine.js';
+import { watchedForReadings } from '../../../system/user-code.js';
+import { importSameModule, isCalledByModule } from '../../../system/user-module.js';
 import { readProtocol } from '../core/read-protocol.js';
 import { type CopyWork, copyWorkOf } from '../lab/copy-work.js';
 import type { ProtocolFileToOpen } from '../../../cli/basics/installation.js';
@@ -15,16 +14,12 @@ serve(async (start: CopySource | ProtocolFileToOpen) =>
 );
 
 async function loadForRuns({ name, code }: CopySource): Promise<CopyWork> {
-  const readings = watchOutsideReadings();
+  let isLoading = true;
+  // A loader such as tsx reads the clock too.
+  const readings = watchOutsideReadings(() => !isLoading || isCalledByModule(code.digests));
   const protocol = readProtocol((await importSameModule(code.path, code.digests, 'Start the search again')).exports);
-  let hasRead = false;
-  const watched = (step: () => boolean) => (): boolean => {
-    // Between two steps, the watchdog itself reads the clock.
-    readings.take();
-    const goesOn = step();
-    hasRead ||= readings.take() !== null;
-    return goesOn;
-  };
-  const watchdog: RunUserCode = (step, limitMs, print) => runUserCode(watched(step), limitMs, print);
-  return copyWorkOf({ protocol, name, watchdog, lacksReturn }, () => hasRead);
+  isLoading = false;
+  const whileLoading = readings.take() !== null;
+  const { watchdog, hasRead } = watchedForReadings(readings);
+  return copyWorkOf({ protocol, name, watchdog, lacksReturn }, { whileLoading, inRuns: hasRead });
 }

@@ -3,7 +3,7 @@ import type { Verdict } from '../../../checker/verdict/verdict.js';
 import type { Interruption } from '../../../cli/basics/interruption.js';
 import type { ProtocolRunMode } from '../../../sim/seeds/run-seed.js';
 import type { UserProtocol } from '../core/user-protocol.js';
-import type { InCopy } from '../lab/copy-work.js';
+import type { CopyRun, NoCopy } from '../lab/copy-work.js';
 import { violatesAlike } from '../lab/fresh-run.js';
 import type { ProtocolRun, ProtocolSetup } from '../lab/run-protocol.js';
 import { type Shrink, shrinkFailure } from '../lab/search.js';
@@ -18,7 +18,7 @@ type Found = { readonly setup: ProtocolSetup; readonly mode: ProtocolRunMode; re
 export async function confirmFailure(
   job: ProtocolJob,
   { setup, mode, verdict }: Found,
-  fresh: ReturnType<InCopy>,
+  fresh: CopyRun | NoCopy,
   interruption: Interruption,
 ): Promise<ShownRun | null> {
   if (!fresh.ok) throw new Unloadable(fresh.reason);

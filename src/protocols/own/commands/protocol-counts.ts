@@ -54,6 +54,7 @@ type Summed = Counted & {
   readonly parts: readonly { readonly first: number }[];
   readonly runKinds?: readonly string[];
   readonly deathTest?: DeathTest;
+  readonly doubt?: string;
   readonly survival?: { readonly text: string };
 };
 
@@ -63,10 +64,11 @@ export const protocolSummary = (report: Summed, seedsAsked: number): readonly st
 ];
 
 /** What a search adds to its counts if no seed has failed. */
-export const passLines = (report: Summed): readonly string[] => [
-  ...untestedOf(report),
-  ...(report.failed === 0 && report.survival !== undefined ? [report.survival.text] : []),
-];
+export function passLines(report: Summed): readonly string[] {
+  const { failed, doubt, survival } = report;
+  if (failed > 0 || doubt !== undefined) return [];
+  return [...untestedOf(report), ...(survival === undefined ? [] : [survival.text])];
+}
 
 /** The field of `--json` that lists what a pass leaves open. */
 export function untestedField(report: Summed): { readonly untested?: readonly string[] } {
@@ -75,7 +77,7 @@ export function untestedField(report: Summed): { readonly untested?: readonly st
 }
 
 function untestedOf(report: Summed): readonly string[] {
-  if (report.failed > 0 || report.seeds === 0) return [];
+  if (report.failed > 0 || report.seeds === 0 || report.doubt !== undefined) return [];
   const { deaths, deathRounds, clocked } = runCountsOf(report);
   const reason = deathRounds > 0 ? null : missingDeathsText(report);
   return [...(clocked > 0 ? [oneClockText] : []), ...untestedLines(report.deathTest, reason, deaths > 0)];
@@ -102,6 +104,7 @@ function resultLines(report: Summed, seedsAsked: number): readonly string[] {
   const replay = replays === 0 ? [] : [`the replay${skipped}`];
   const all = `${formatList([...replay, ...kinds])}${part}`;
   if (failed > 0) return [`${name}: ${formatQuantity(failed, 'seed')} FAILED in ${all}`];
+  if (report.doubt !== undefined) return [`${name}: safety is unknown after ${all}: ${report.doubt}`];
   if (modelled > 0)
     return [
       `${name}: no property was violated in ${all}`,

@@ -10,6 +10,7 @@ import type { Schedule } from '../lab/schedule.js';
 import { differencesOf } from '../lab/step-difference.js';
 import { differenceNames, differenceWords, noDifferenceText, placeOf } from './difference-words.js';
 import {
+  passCheckOf,
   printSteps,
   resultOf,
   printWarnings,
@@ -24,7 +25,7 @@ import { ownCommand } from '../../../system/own-command.js';
 /** Returns the exit code. */
 export function simulateSteps(job: ProtocolJob, recording: string, schedule: Schedule): number {
   const { seed, configuration } = schedule;
-  const taken = takeSteps(setupOf(job, seed), schedule);
+  const taken = takeSteps(setupOf(job, seed), schedule, (run) => passCheckOf(job).judged(run));
   const { run, numbers } = taken;
   const differences = differencesOf(job.protocol, schedule, taken);
   const remarks = new Map(differences.map(({ record, kind }) => [record, differenceNames[kind]]));

@@ -2,6 +2,7 @@
 import type { ProtocolRunMode } from '../../../sim/seeds/run-seed.js';
 import { outlineOfRun, type RunOutline } from './explore/random-search.js';
 import { type FindRecipe, repeatFind } from './explore/replay-find.js';
+import { type Life, repeatLives, sampleLives } from './lives.js';
 import { noFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runProtocol } from './run-protocol.js';
 import { scheduleOf } from './schedule.js';
@@ -12,22 +13,27 @@ import { takeSteps } from './take-steps.js';
  * `run` lacks its `states`, which are the user's objects. `hasReadOutside` tells whether the copy has read the real
  * clock or real randomness in a run.
  */
-type CopyRun = { readonly ok: true; readonly run: ProtocolRun; readonly hasReadOutside: boolean };
+export type CopyRun = { readonly ok: true; readonly run: ProtocolRun; readonly hasReadOutside: boolean };
 
 export type CopyWork = ReturnType<typeof copyWorkOf>;
 type RunName = Exclude<keyof CopyWork, 'outlineOfRun'>;
 
-/** Does the run as the first of a new copy. `reason` says why there is no copy. */
+export type NoCopy = { readonly ok: false; readonly reason: string };
+
+/** Does the work as the first of a new copy. */
 export type InCopy = <Name extends RunName>(
   name: Name,
   ...given: Parameters<CopyWork[Name]>
-) => CopyRun | { readonly ok: false; readonly reason: string };
+) => ReturnType<CopyWork[Name]> | NoCopy;
 
-export function copyWorkOf(setup: Omit<ProtocolSetup, 'seed'>, hasReadOutside: () => boolean) {
+/** Whether the copy has read the real clock or real randomness. */
+type Readings = { readonly whileLoading: boolean; inRuns(): boolean };
+
+export function copyWorkOf(setup: Omit<ProtocolSetup, 'seed'>, readings: Readings) {
   const sent = (run: ProtocolRun): CopyRun => ({
     ok: true,
     run: { ...run, states: [] },
-    hasReadOutside: hasReadOutside(),
+    hasReadOutside: readings.inRuns(),
   });
   return {
     repeatTrial: (found: ProtocolFailure, how: ProtocolSeed): CopyRun =>
@@ -47,6 +53,11 @@ export function copyWorkOf(setup: Omit<ProtocolSetup, 'seed'>, hasReadOutside: (
     },
     repeatFind: (seed: number, recipe: FindRecipe): CopyRun => sent(repeatFind({ ...setup, seed }, recipe)),
     runInMode: (seed: number, mode: ProtocolRunMode): CopyRun => sent(runInMode({ ...setup, seed }, mode, noFaults)),
+    sampleLives: () => ({ ok: true, lives: sampleLives(setup) }) as const,
+    repeatLives(lives: readonly Life[]) {
+      const difference = repeatLives(setup, lives);
+      return { ok: true, difference, hasReadOutside: readings.whileLoading || readings.inRuns() } as const;
+    },
     outlineOfRun: (seed: number, mode: ProtocolRunMode): RunOutline => outlineOfRun({ ...setup, seed }, mode),
   };
 }

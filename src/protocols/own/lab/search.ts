@@ -20,6 +20,7 @@ import {
 import { worstDeathOf } from './worst-death.js';
 import { isStalled, stallOf } from './stall.js';
 import type { NodeId } from '../../../paxos/ballot.js';
+import type { Effect } from '../../../paxos/effect.js';
 import type { UserProtocol } from '../core/user-protocol.js';
 import { drawProtocolFaults, type ProtocolFaults } from './protocol-faults.js';
 import { type ProtocolRun, type ProtocolSetup, runInTurns, runProtocol, walkProtocol } from './run-protocol.js';
@@ -279,7 +280,7 @@ export function runProtocolSeed(
     const failure = trial.isFailed ? { seed, ...plan, verdict, outcome, difference: null } : null;
     onRun?.(trial);
     const repeat = (): ReturnType<SeedRun<ProtocolFailure>['repeat']> => {
-      const differing = second && firstDifference(first.run, second.run);
+      const differing = second && firstDifference(first.run, second.run, isPrintedOrLogged);
       if (differing === null) return null;
       const text = differenceText(seed, differing, run);
       return { text, failure: failure ?? { seed, ...plan, verdict, outcome, difference: text } };
@@ -295,6 +296,9 @@ export function runProtocolSeed(
   if (how.deathShare !== 'all' || report.failures.length > 0) return report;
   return { ...report, sightings: { ...report.sightings, deathRounds: 1 }, ...(survival && { survival }) };
 }
+
+/** A line of the log may betray randomness, but is no reason to doubt a pass. */
+const isPrintedOrLogged = (effect: Effect): boolean => effect.type === 'print' && !effect.isStray;
 
 function differenceText(seed: number, record: TraceRecord, { configuration }: ProtocolRun): string {
   const time = `${(record.atMs / 1000).toFixed(3)} s`;
@@ -316,13 +320,15 @@ export function differsWhenRepeated(setup: ProtocolSetup, mode: ProtocolRunMode,
 }
 
 /** Returns the first record of `one` that `other` does not have in the same place, or null if the runs are alike. */
-export function firstDifference(one: ProtocolRun, other: ProtocolRun): TraceRecord | null {
+export function firstDifference(one: ProtocolRun, other: ProtocolRun, isLeftOut = isPrinted): TraceRecord | null {
   const [ones = [], others = []] = [one, other].map(({ records }) => records.filter(({ kind }) => kind !== 'note'));
-  return ones.find((record, index) => comparedText(record) !== comparedText(others[index])) ?? null;
+  return (
+    ones.find((record, index) => comparedText(record, isLeftOut) !== comparedText(others[index], isLeftOut)) ?? null
+  );
 }
 
 /** What the code prints is left out. Nothing depends on it, and it may well tell the time of day. */
-function comparedText(record: TraceRecord | undefined): string {
+function comparedText(record: TraceRecord | undefined, isLeftOut: (effect: Effect) => boolean): string {
   if (record?.kind !== 'step') return JSON.stringify({ ...record, sequence: 0 });
-  return JSON.stringify({ ...record, effects: record.effects.filter((each) => !isPrinted(each)) });
+  return JSON.stringify({ ...record, effects: record.effects.filter((each) => !isLeftOut(each)) });
 }

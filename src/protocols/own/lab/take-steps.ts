@@ -28,9 +28,15 @@ export type TakenSteps = {
   readonly stepsByRecord: ReadonlyMap<TraceRecord, Step>;
 };
 
-export function takeSteps(given: Omit<ProtocolSetup, 'seed'>, schedule: Schedule): TakenSteps {
+/** `judge` may change the verdict of the run, before the ending is read from it. */
+export function takeSteps(
+  given: Omit<ProtocolSetup, 'seed'>,
+  schedule: Schedule,
+  judge = (run: ProtocolRun) => run,
+): TakenSteps {
   const { protocol } = given;
-  const { run, taker } = runSchedule(given, schedule, 'exact');
+  const { run: replayed, taker } = runSchedule(given, schedule, 'exact');
+  const run = judge(replayed);
   const numbers = new Map<TraceRecord, number>();
   const stepsByRecord = new Map<TraceRecord, Step>();
   for (const [index, step] of [...schedule.steps, ...schedule.rest].slice(0, taker.ownRecordCounts.length).entries()) {

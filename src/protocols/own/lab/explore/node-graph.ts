@@ -12,6 +12,7 @@ import { ProtocolMachine } from '../../core/protocol-machine.js';
 import { RequestWatch } from '../../core/request-watch.js';
 import { recordsOfDisk } from '../../core/saved-data.js';
 import type { UserProtocol } from '../../core/user-protocol.js';
+import { inputText, twoWaysText } from '../two-ways-words.js';
 import { FieldValues } from './field-values.js';
 
 /** What only the system around us can tell about a user's code. */
@@ -267,11 +268,7 @@ export class NodeGraph {
   }
 
   #difference({ source, input }: Reaction): Unexplorable {
-    return new Unexplorable(
-      this.doubt ??
-        `n${source.node} reacts in two ways to the same inputs (the last was ${inputText(input)}). ` +
-          'Keep all state in the node, not in variables of the module, and use host.random() for randomness',
-    );
+    return new Unexplorable(this.doubt ?? twoWaysText(source.node, input));
   }
 
   #step(source: Local, copy: Copy, input: NodeInput, wanted: readonly number[]): Outcome {
@@ -402,10 +399,4 @@ function machineInputOf(input: NodeInput, copy: Copy): Input {
   const [lane = -1] = [...copy.timers].find(([, name]) => name === input.name) ?? [];
   copy.timers.delete(lane);
   return { type: 'timer', timer: { type: 'lane-due', lane } };
-}
-
-function inputText(input: NodeInput): string {
-  if (input.type === 'start') return 'its start';
-  if (input.type === 'timer') return `the timer "${input.name}"`;
-  return `the message ${input.body.length <= 100 ? input.body : `${input.body.slice(0, 100)}...`}`;
 }
