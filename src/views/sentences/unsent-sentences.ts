@@ -1,9 +1,8 @@
 /** Names the messages that a planned crash has kept a step from sending. No other view shows them. */
 import type { StepRecord } from '../../schema/trace.js';
-import { decreeOfMessage } from '../trace/messages.js';
 import { phrase } from '../words/phrase.js';
 import { formatNodes } from '../words/words.js';
-import { messageNounPhrase } from './message-nouns.js';
+import { aboutMessage, messageNounPhrase } from './message-nouns.js';
 import { info, type Naming, type Sentence } from './sentence.js';
 
 export function unsentSentences({ node, cutOff = [] }: StepRecord, naming: Naming): readonly Sentence[] {
@@ -14,6 +13,6 @@ export function unsentSentences({ node, cutOff = [] }: StepRecord, naming: Namin
     if (others.length === 0 && group === undefined) return [];
     const receivers = group === undefined ? formatNodes(others, naming.label) : `the ${group}`;
     const sentence = info(phrase`does not get to send its ${messageNounPhrase(message, naming)} to ${receivers}`);
-    return { ...sentence, decree: decreeOfMessage(message) };
+    return aboutMessage(message, sentence);
   });
 }

@@ -62,7 +62,12 @@ export class NodeProgress {
       Object.assign(this, new NodeProgress());
       for (const event of readDisk(input.recovered)) this.#foldEvent(event, atMs);
     }
-    if (input.type === 'message' && !hasEffect(record, 'ignored') && !hasOnlyWritten(record))
+    // A full quorum would claim a decision that a crash has cut off. A request claims nothing.
+    if (
+      input.type === 'message' &&
+      !hasEffect(record, 'ignored') &&
+      (input.message.type === 'request' || !hasOnlyWritten(record))
+    )
       this.#count(input.message, input.from);
     for (const effect of effects) this.#foldEvent(readEffect(effect), atMs);
   }

@@ -85,6 +85,19 @@ describe('the line of a planned crash', () => {
   });
 
   test.each([
+    ['p0 before-send prepare', /^p0 is asked for \d+ by c\d$/, true],
+    ['c5 after-persist decision', /^c5 (learns|is told)/, false],
+    ['a1 after-persist accept', /^a1 does not answer/, false],
+  ])('after "%s", the log has %s: %s', async (crash, pattern, isTold) => {
+    const log = createEventLog(100_000);
+    for (const record of await recordsOf('run3', { untilMs: 8_000, overrides: [`crashes=[${crash}]`] }))
+      log.fold(record);
+    const lines = log.lines.map(textWithSubject);
+    expect(lines).toContainEqual(expect.stringContaining('crashed as planned'));
+    expect(lines.some((line) => pattern.test(line))).toBe(isTold);
+  });
+
+  test.each([
     ['proposer-0-fails-after', [/^r0 proposes "message 1 of client \d" for slot 0 /, /^r0 crashed/]],
     ['proposer-0-fails-before', [/^r0 crashed/]],
     ['skip-slot', [/^r0 skips slot 0 /, /^r0 proposes "message 1 of client \d" for slot 1 /, /^r0 crashed/]],
