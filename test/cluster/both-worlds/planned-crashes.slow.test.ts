@@ -5,10 +5,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { DecisionCertifier } from '../../../src/checker/certificate/certificate.js';
 import { createJudge } from '../../../src/checker/judge.js';
-import { decreeNumber, type NodeId } from '../../../src/paxos/ballot.js';
+import { decreeNumber, type NodeId, nodeId } from '../../../src/paxos/ballot.js';
 import { type CrashPoint, crashPoints } from '../../../src/paxos/node-runner.js';
 import { createMachine } from '../../../src/protocols/machines.js';
 import { parseTraceRecord } from '../../../src/schema/parse/trace-parser.js';
@@ -22,6 +22,7 @@ import { Activity } from '../../../src/views/trace/activity.js';
 import { createMessagesView } from '../../../src/views/trace/messages.js';
 import { acceptedBy, createSlotsView } from '../../../src/views/trace/slots.js';
 import { retrace } from '../../sim/retraced.js';
+import { deadlineMs } from '../../waiting.js';
 import { load, start } from '../live-user.js';
 import { processEvent } from '../observer.js';
 
@@ -157,6 +158,24 @@ describe.each(Object.entries(worlds))('%s', (world, open) => {
     // After another kill, or in an older recording, they may have saved it without a report.
     if (world === 'simulated') expect(verdictOf(run.records.map(withoutFullReport)).violations).toEqual([]);
   });
+});
+
+test('a crash is fully reported even if its last records wait for a full listener', async () => {
+  const cluster = 'nodes: {proposers: 1, acceptors: 1, learners: 1}, clients: [{value: null}]';
+  const { session, until, ask } = await start({ preset: await presetOf(cluster, 'p0 after-persist request 1') });
+  const node = nodeId(0);
+  const spawn = await until(processEvent(node, 'spawned'));
+  const pid = spawn.kind === 'process' && spawn.event.type === 'spawned' ? spawn.event.pid : expect.fail('no pid');
+  await until(
+    (record) => record.node === node && record.kind === 'step' && record.effects.some(({ type }) => type === 'started'),
+  );
+  const makeRoom = session.subscribe(() => new Promise(() => {}));
+  await ask({ type: 'propose', client: null, proposer: node, value: 'x' });
+  await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow(), deadlineMs);
+  // A restart waits until the exit is recorded.
+  await ask({ type: 'restart', node, wipe: false });
+  makeRoom();
+  expect(await until(processEvent(node, 'exited'))).toMatchObject({ event: { isFullyReported: true } });
 });
 
 async function presetOf(cluster: string, crashes: string, ...overrides: readonly string[]): Promise<Preset> {
