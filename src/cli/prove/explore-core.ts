@@ -1,5 +1,5 @@
 /** A thread of `explore`. The states are divided into shards, and each thread searches one of them. */
-import { type MessagePort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 import { type Exploration, stateSpaceFor } from '../../sim/explore/exploration.js';
 import { createShard, type SearchShard, type ShardTask } from '../../sim/explore/search.js';
 
@@ -11,9 +11,9 @@ export type StartShardMessage = {
   readonly count: number;
 };
 
-const port: MessagePort = workerData;
+const port = parentPort;
 let shard: SearchShard | null = null;
-port.on('message', (message: StartShardMessage | ShardTask) => {
+port?.on('message', (message: StartShardMessage | ShardTask) => {
   if (message.type === 'begin') {
     shard = createShard(stateSpaceFor(message.exploration), message.index, message.count);
   } else if (shard !== null) {

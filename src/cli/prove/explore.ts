@@ -31,8 +31,8 @@ import { whyNotWritable } from '../../system/writable.js';
 import { isProtocolFile, type RunOptions } from '../basics/run-options.js';
 import { exitWithUsageError, printNotice } from '../basics/say.js';
 import { errorReason } from '../../system/system-reason.js';
+import { Worker } from 'node:worker_threads';
 import type { StartShardMessage } from './explore-core.js';
-import { startTaskThread, type TaskThread } from './task-thread.js';
 import { createProgressLine, type ProgressOutput } from '../output/progress-line.js';
 import { ownCommand } from '../../system/own-command.js';
 
@@ -171,15 +171,15 @@ type ExplorePool = {
 
 function startExplorePool(coreUrl: URL, beginning: Omit<StartShardMessage, 'type' | 'index'>): ExplorePool {
   const threads = Array.from({ length: beginning.count }, (_, index) => {
-    const started = startTaskThread(coreUrl);
+    const thread = new Worker(coreUrl);
     const begin: StartShardMessage = { ...beginning, type: 'begin', index };
-    started.port.postMessage(begin);
-    return started;
+    thread.postMessage(begin);
+    return thread;
   });
   return {
     shards: threads.map(createShardRequest),
     close: async () => {
-      await Promise.all(threads.map(({ thread }) => thread.terminate()));
+      await Promise.all(threads.map((thread) => thread.terminate()));
     },
   };
 }
@@ -188,10 +188,10 @@ function startExplorePool(coreUrl: URL, beginning: Omit<StartShardMessage, 'type
  * Returns a function that sends one task at a time to `thread` and resolves to the result. If the thread fails, the
  * pending call and all later calls reject.
  */
-function createShardRequest({ thread, port }: TaskThread): SendShardTask {
+function createShardRequest(thread: Worker): SendShardTask {
   let failure: unknown = null;
   let settle: { resolve(answer: ShardResult): void; reject(error: unknown): void } | null = null;
-  port.on('message', (answer: ShardResult) => settle?.resolve(answer));
+  thread.on('message', (answer: ShardResult) => settle?.resolve(answer));
   thread.on('error', (error) => {
     failure = error;
     settle?.reject(error);
@@ -200,7 +200,7 @@ function createShardRequest({ thread, port }: TaskThread): SendShardTask {
     new Promise<ShardResult>((resolve, reject) => {
       if (failure !== null) reject(failure);
       settle = { resolve, reject };
-      port.postMessage(task);
+      thread.postMessage(task);
     });
 }
 

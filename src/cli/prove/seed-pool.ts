@@ -1,9 +1,8 @@
 /** Runs a search over seeds on a pool of threads. */
-import type { MessagePort } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { type SeedSearchOptions, SeedSearch, seedCountOf } from '../../sim/seeds/search.js';
 import type { Seeded, SeedFailure, SeedsReport } from '../../sim/seeds/seeds.js';
 import type { SeedTask } from './seeds-core.js';
-import { startTaskThread } from './task-thread.js';
 
 type SeedPoolOptions<Failure> = SeedSearchOptions<Failure> & {
   taskOf(seed: number): SeedTask;
@@ -28,7 +27,7 @@ export function startSeedPool<Failure extends Seeded = SeedFailure>(
 ): SeedPool<Failure> {
   const search = new SeedSearch(options);
   const threads = Array.from({ length: Math.min(options.cores, seedCountOf(options)) }, () =>
-    startTaskThread(options.workerScriptUrl, { maxYoungGenerationSizeMb }),
+    startThread(options.workerScriptUrl),
   );
   let isStopped = false;
   const { promise: settled, resolve, reject } = Promise.withResolvers<SeedsReport<Failure>>();
@@ -51,4 +50,11 @@ export function startSeedPool<Failure extends Seeded = SeedFailure>(
   };
   for (const { port } of threads) runNextSeed(port);
   return { done: settled.finally(() => Promise.all(threads.map(({ thread }) => thread.terminate()))), stop };
+}
+
+/** The thread gets a port of its own as its `workerData`, since `node --watch` sends messages over the usual one. */
+function startThread(script: URL): { readonly thread: Worker; readonly port: MessagePort } {
+  const { port1, port2 } = new MessageChannel();
+  const options = { workerData: port2, transferList: [port2], resourceLimits: { maxYoungGenerationSizeMb } };
+  return { thread: new Worker(script, options), port: port1 };
 }

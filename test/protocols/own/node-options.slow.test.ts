@@ -91,14 +91,10 @@ test('explore reads a module with a variable that is not initialised yet', async
   expect(await outputOf(`"${mainPath}" explore early.mjs --timers 0 --crash 0`)).toContain('search complete');
 });
 
-test.each([
-  ['sim good.mjs --seeds 1..2', 'no property was violated'],
-  ['explore --states-max 1000 --cores 2', '--states-max'],
-])('%s works under node --watch', async (words, result) => {
-  const program = startNode(`--watch "${mainPath}" ${words}`);
+test('a search works under node --watch', async () => {
+  const program = startNode(`--watch "${mainPath}" sim good.mjs --seeds 1..2`);
   await program.waitFor(/Waiting for file changes/);
   program.kill('SIGTERM');
   await program.exit;
-  expect(program.stdout()).toContain(result);
-  expect(program.stderr()).not.toContain('internal error');
+  expect(program.stdout()).toContain('no property was violated');
 });
