@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { simulate } from '../../../src/library.js';
+import { catchWarnings } from '../../caught-warnings.js';
 import { createTemporaryFolder, mainPath, removeTemporaryFolders, start } from '../../cli/program.js';
 
 const cwd = createTemporaryFolder();
@@ -28,6 +29,7 @@ test('explore confirms a violation that lies 1,600 steps deep', async () => {
 });
 
 test('simulate gives the states, though the copy has counted otherwise', () => {
+  catchWarnings();
   const protocol = saved(
     'counting.mjs',
     `let counter = 0;
