@@ -35,6 +35,14 @@ test('a violation that no copy can confirm comes with the cause', async () => {
   expect(output).toMatch(/process\.chdir\(\) is not supported.*no violation is confirmed/);
 });
 
+test.each(['one.mjs', `"${mainPath}" sim`])(
+  'a file that changes the folder is not called missing (%#)',
+  async (words) => {
+    save('leaves.mjs', `process.chdir('..');\n${deciding('1')}`);
+    expect(await outputOf(`${words} ./leaves.mjs`)).toContain('process.chdir() is not supported');
+  },
+);
+
 test('a copy gets the options that a thread can have', async () => {
   save('defines.cjs', 'globalThis.defined = 1;');
   save('needs.mjs', `defined;\n${sharing['first-wins']}`);
