@@ -35,7 +35,7 @@ test('`decisions` records all protocol events in order without gaps, and counts'
   expect(new Set(decisions.map(({ kind }) => kind))).toEqual(new Set(['facts', 'counts']));
   for (const node of new Set(steps.map((record) => record.node))) {
     const facts = steps.flatMap((record) =>
-      record.kind === 'step' && record.node === node ? factsOf(record.input, record.effects) : [],
+      record.kind === 'step' && record.node === node ? factsOf(record.input, record.effects, record.cutOff) : [],
     );
     const own = decisions.filter((record) => record.node === node);
     expect(joined(own.flatMap((record) => (record.kind === 'facts' ? record.facts : [])))).toBe(joined(facts));

@@ -21,6 +21,7 @@ import { createClusterView } from '../../../src/views/cluster/cluster-view.js';
 import { Activity } from '../../../src/views/trace/activity.js';
 import { createMessagesView } from '../../../src/views/trace/messages.js';
 import { acceptedBy, createSlotsView } from '../../../src/views/trace/slots.js';
+import { withoutFullReport } from '../../checker/interleaving.js';
 import { retrace } from '../../sim/retraced.js';
 import { deadlineMs } from '../../waiting.js';
 import { load, start } from '../live-user.js';
@@ -267,10 +268,4 @@ function verdictOf(records: readonly TraceRecord[]) {
 function throughRecording(record: TraceRecord): TraceRecord {
   const parsed = parseTraceRecord(JSON.parse(recordingLine(record)));
   return parsed.ok ? parsed.record : expect.fail(parsed.reason);
-}
-
-function withoutFullReport(record: TraceRecord): TraceRecord {
-  if (record.kind !== 'process' || record.event.type !== 'exited') return record;
-  const { isFullyReported: _, ...event } = record.event;
-  return { ...record, event };
 }

@@ -13,6 +13,7 @@ import { endRecordOf } from '../../../src/sim/scenario/verdict.js';
 import { DecreeHistory } from '../../../src/views/trace/decree-history.js';
 import { acceptedBy, createSlotsView } from '../../../src/views/trace/slots.js';
 import { TurningPointFold } from '../../../src/views/trace/turning-points.js';
+import { withoutFullReport } from '../../checker/interleaving.js';
 import { testSeeds } from '../../seeds.js';
 import { isOfDecrees } from '../../sim/gallery/kills.js';
 import { Recount } from './recount.js';
@@ -125,15 +126,9 @@ describe('the checker counts as the recount does', () => {
 /** Makes a planned crash after a write look like a kill that has come before the step's record has left. */
 function withStepsLost(trace: readonly TraceRecord[]): readonly TraceRecord[] {
   const cut = trace.find((record) => record.kind === 'step' && record.cutOff !== undefined);
-  return trace.flatMap((record) => {
-    if (record.kind === 'process' && record.event.type === 'exited') {
-      const { isFullyReported: _, ...event } = record.event;
-      return { ...record, event };
-    }
-    const isLost =
-      record.node === cut?.node && record.incarnation === cut.incarnation && record.sequence >= cut.sequence;
-    return isLost ? [] : record;
-  });
+  const isLost = ({ node, incarnation, sequence }: TraceRecord): boolean =>
+    node === cut?.node && incarnation === cut.incarnation && sequence >= cut.sequence;
+  return trace.filter((record) => !isLost(record)).map(withoutFullReport);
 }
 
 test.for([

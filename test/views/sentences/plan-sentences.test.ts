@@ -5,6 +5,7 @@ import { slotPlus } from '../../../src/paxos/ballot.js';
 import type { TraceRecord } from '../../../src/schema/trace.js';
 import { createEventLog } from '../../../src/views/sentences/event-log.js';
 import { textWithSubject } from '../../../src/views/sentences/sentence.js';
+import { withoutFullReport } from '../../checker/interleaving.js';
 import { recordsOf } from '../../tui/picture/runs.js';
 import { presetNamed } from '../../tui/scene.js';
 
@@ -57,10 +58,7 @@ describe('the line of a planned crash', () => {
     ['simulation', ', so its last step was not fully sent'],
   ])('in an older recording of %s takes back the last step if the log shows all of it', async (program, words) => {
     const records = (await recordsOf('skip-slot', { untilMs: 8_000 })).map((record): TraceRecord => {
-      if (record.kind === 'run') return { ...record, program };
-      if (record.kind !== 'process' || record.event.type !== 'exited') return record;
-      const { isFullyReported: _, ...event } = record.event;
-      return { ...record, event };
+      return record.kind === 'run' ? { ...record, program } : withoutFullReport(record);
     });
     expect(newsOf(records)).toContain(`r0 crashed as planned, just before sending its 6th accept message${words}`);
   });

@@ -218,8 +218,8 @@ export function factsIn(records: readonly TraceRecord[]): readonly TraceRecord[]
     if (record.kind === 'run') told.push({ ...record, preset: { ...record.preset, trace: 'decisions' } });
     else if (record.node === null) told.push(record);
     if (record.kind !== 'step') continue;
-    const { node, incarnation, atMs, input, effects } = record;
-    const facts = factsOf(input, effects);
+    const { node, incarnation, atMs, input, effects, cutOff } = record;
+    const facts = factsOf(input, effects, cutOff);
     if (facts.length === 0) continue;
     const key = `${node} ${incarnation}`;
     const sequence = next.get(key) ?? 0;
