@@ -57,7 +57,8 @@ const cases: Record<string, Case> = {
     firstCrash: 'p1 before-send accept 2',
     atWrite: ['a1', 'accept 2'],
     atSend: ['a1', 'accepted 3'],
-    violated: (point) => (point === 'before-send' ? ['agreement', 'safe-at'] : ['safe-at']),
+    violated: (point) =>
+      point === 'after-persist' || point === 'before-send' ? ['agreement', 'safe-at'] : ['safe-at'],
   },
 };
 
