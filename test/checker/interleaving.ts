@@ -46,14 +46,14 @@ export function loseTails(
     const own = records.filter(({ node, incarnation }) => node === subject && incarnation === subjectIncarnation);
     kept.set(streamOf(subject, subjectIncarnation), own.length - lostOf(subject, subjectIncarnation));
   }
-  return records
-    .filter(({ node, incarnation, sequence }) => sequence < (kept.get(streamOf(node, incarnation)) ?? Infinity))
-    .map(withoutFullReport);
+  return records.filter(
+    ({ node, incarnation, sequence }) => sequence < (kept.get(streamOf(node, incarnation)) ?? Infinity),
+  );
 }
 
 /** Makes an exit one that does not vouch for its process's records, as when some are lost, or in an older recording. */
 export function withoutFullReport(record: TraceRecord): TraceRecord {
   if (record.kind !== 'process' || record.event.type !== 'exited') return record;
-  const { isFullyReported: _, ...event } = record.event;
+  const { recordCount: _, ...event } = record.event;
   return { ...record, event };
 }

@@ -21,7 +21,7 @@ import { pushAll } from '../../collections/long-lists.js';
 import type { NodeId } from '../../paxos/ballot.js';
 import type { PersistRecord } from '../../paxos/effect.js';
 import type { MessageKey } from '../../paxos/node-runner.js';
-import type { NodeRecord, ProcessEvent, StepRecord, TraceRecord } from '../../schema/trace.js';
+import type { NodeRecord, ProcessEvent, ProcessRecord, StepRecord, TraceRecord } from '../../schema/trace.js';
 
 export type CausalOrderListener = {
   /**
@@ -136,6 +136,12 @@ export class CausalOrder {
     return lost !== null && sequence >= lost.sequence ? lost.node : null;
   }
 
+  /** Whether this exit counts the records of its process, and the last of them has arrived. */
+  hasAllRecordsOf({ subject, subjectIncarnation, event }: ProcessRecord): boolean {
+    const arrived = this.#streams.get(streamKey(subject, subjectIncarnation))?.nextArrivalSequence ?? 0;
+    return event.type === 'exited' && event.recordCount === arrived;
+  }
+
   fold(record: TraceRecord): void {
     // Most records are steps, so this test comes first.
     if (record.kind === 'step') this.#receive(record, record.node, record.incarnation, record.sequence, record.cause);
@@ -174,7 +180,7 @@ export class CausalOrder {
     } else if (event.type === 'exited' || event.type === 'not-reporting') {
       const stream = this.#stream(subject, subjectIncarnation);
       stream.hasProcessEnded = true;
-      stream.isFullyReported = hasReportedAll(event);
+      stream.isFullyReported = isCleanEnd(event) || this.hasAllRecordsOf(record);
       this.#recheckWaiters(stream);
     }
   }
@@ -400,9 +406,9 @@ export class CausalOrder {
   }
 }
 
-/** Whether a process had reported all its steps when it ended. One that ends cleanly always has. */
-export const hasReportedAll = (end: Extract<ProcessEvent, { type: 'exited' | 'not-reporting' }>): boolean =>
-  end.type === 'exited' ? end.code === 0 || end.isFullyReported === true : end.how === 'left';
+/** A process that ends cleanly sends its last records first. */
+export const isCleanEnd = (end: Extract<ProcessEvent, { type: 'exited' | 'not-reporting' }>): boolean =>
+  end.type === 'exited' ? end.code === 0 : end.how === 'left';
 
 const mayDeliverMore = ({ hasProcessEnded, isGivenUp, queue, queueHead }: IncarnationRecords): boolean =>
   queueHead < queue.length || !(hasProcessEnded || isGivenUp);

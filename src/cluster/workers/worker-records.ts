@@ -87,6 +87,10 @@ export class WorkerRecords {
     return this.#isNotResponding;
   }
 
+  get count(): number {
+    return this.#nextSequence;
+  }
+
   /** Whether each record that the worker had made by its latest flush has arrived. */
   get isComplete(): boolean {
     return !this.#missesRecords && this.options.dueCount() === this.#nextSequence;

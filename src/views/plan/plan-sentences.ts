@@ -36,9 +36,9 @@ export class PlanSentences {
   }
 
   /** Describes a node's planned crash. Call it before `fold` gets the exit. */
-  crashText(node: NodeId, crashPoint: string, { isFullyReported }: { readonly isFullyReported?: true }): string {
+  crashText(node: NodeId, crashPoint: string, { recordCount }: { readonly recordCount?: number }): string {
     // Up to 3.2.0, a simulation or a broken version recorded the interrupted step as if all its messages had left.
-    const showsUnsent = isFullyReported !== true && (isSimulatedRun(this.run) || lacksRule(this.run.preset));
+    const showsUnsent = recordCount === undefined && (isSimulatedRun(this.run) || lacksRule(this.run.preset));
     return crashedText(crashPoint, { plan: this.crashPlans.get(node), showsUnsent });
   }
 

@@ -18,12 +18,12 @@ const y = command(3, 'put a 3');
 
 describe('records that are lost with a killed process', () => {
   /** Slot 1 is decided by r0 and r1, but r1 is killed before it reports its vote. */
-  function decidedWithLostVote(level: TraceLevel, exit = {}): LogScript {
+  function decidedWithLostVote(level: TraceLevel): LogScript {
     const script = LogScript.served();
     script.invokes(2, 'put a 2');
     const proposed = script.proposesLog('1.0', 1, [x]);
     script.acceptsLog(r0, proposed);
-    script.exits(r1, exit);
+    script.exits(r1);
     script.acts(r0, script.applied(1, x));
     if (level === 'steps') script.answers(2, 'ok');
     return script;
@@ -35,24 +35,27 @@ describe('records that are lost with a killed process', () => {
     expect(verdict.unknown).toEqual([expect.stringContaining('the recording may be missing votes from r1')]);
   });
 
-  const plannedCrash = { crashPoint: 'before-persist', isFullyReported: true } as const;
+  /** Lets each exit count the records of its node, and `missing` more. */
+  const withCounts = (records: readonly TraceRecord[], missing: number): readonly TraceRecord[] =>
+    records.map((record) => {
+      if (record.kind !== 'process' || record.event.type !== 'exited') return record;
+      const recordCount = records.filter(({ node }) => node === record.subject).length + missing;
+      return { ...record, event: { ...record.event, recordCount } };
+    });
 
-  test.each(both)('no vote is lost with a process that has reported everything, at level %s', (level) => {
-    const verdict = verdictOf(decidedWithLostVote(level, plannedCrash).told(level));
-    expect(verdict.violations.map(({ property }) => property)).toEqual(['learned-means-chosen']);
-  });
+  describe.each([0, 1])('if an exit counts %i more records than the trace has', (missing) => {
+    test.each(both)('a vote may be lost only with those, at level %s', (level) => {
+      const { violations } = verdictOf(withCounts(decidedWithLostVote(level).told(level), missing));
+      expect(violations.map(({ property }) => property)).toEqual(missing === 0 ? ['learned-means-chosen'] : []);
+    });
 
-  test.each([
-    [{}, []],
-    [plannedCrash, ['safe-at']],
-  ])('after the exit %j, a counted promise that nobody has reported violates %j', (exit, violated) => {
-    const script = LogScript.served();
-    script.exits(r2, exit);
-    script.acts(r0, { type: 'adopted', ballot: b('2.0'), from: slot(1), promises: [r2] });
-    const { violations } = verdictOf(script.told('decisions'));
-    expect(violations.filter(({ text }) => text.includes('never gave')).map(({ property }) => property)).toEqual(
-      violated,
-    );
+    test('a counted promise may be lost only with those', () => {
+      const script = LogScript.served();
+      script.exits(r2);
+      script.acts(r0, { type: 'adopted', ballot: b('2.0'), from: slot(1), promises: [r2] });
+      const { violations } = verdictOf(withCounts(script.told('decisions'), missing));
+      expect(violations.some(({ text }) => text.includes('never gave'))).toBe(missing === 0);
+    });
   });
 
   test.each(both)('a lost vote is recovered from the disk at the restart, at level %s', (level) => {
