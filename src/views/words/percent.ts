@@ -16,5 +16,5 @@ export function percentOf(share: number, decimals = decimalsMax): number {
 export function formatShare(share: number): string {
   if (share > 0 && share < 0.01) return '<1 %';
   if (share > 0.99 && share < 1) return '>99 %';
-  return `${Math.round(100 * share)} %`;
+  return `${Math.round(percentOf(share))} %`;
 }
