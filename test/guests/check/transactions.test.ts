@@ -349,6 +349,47 @@ test.each<[string, readonly Transaction[]]>([
   expect(violationsOf(history, 'read-uncommitted', true)).toMatchObject([{ property: 'nothing-invented' }]);
 });
 
+test.each<[string, readonly Planned[], number]>([
+  [
+    'nothing else',
+    [
+      ['done', add(x, 1), add(x, 2)],
+      ['done', list(x, 1, 9, 2)],
+    ],
+    0,
+  ],
+  [
+    'appends in the wrong order',
+    [
+      ['done', add(x, 1), add(x, 2)],
+      ['done', list(x, 2, 1)],
+    ],
+    1,
+  ],
+  [
+    'two orders',
+    [
+      ['done', add(x, 1)],
+      ['done', add(x, 2)],
+      ['done', list(x, 1, 2)],
+      ['done', list(x, 2, 1)],
+    ],
+    1,
+  ],
+  [
+    'a dirty write',
+    [
+      ['done', add(x, 1), add(y, 2)],
+      ['done', add(x, 3), add(y, 4)],
+      ['done', list(x, 1, 3), list(y, 4, 2)],
+    ],
+    1,
+  ],
+])('read-uncommitted judges what follows a dirty read: %s', (_, rest, count) => {
+  const history = inTurn(['open', add(x, 9)], ['done', list(x, 9)], ...rest);
+  expect(violationsOf(history, 'read-uncommitted', true)).toHaveLength(count);
+});
+
 // In each history, `second` is the value of a second write. If it is 1 again, a read of 1 may have seen either write.
 // A write of yet another value follows, which must not make the checker forget that.
 test.each<[string, (second: number) => readonly Transaction[]]>([
