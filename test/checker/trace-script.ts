@@ -131,6 +131,11 @@ export class TraceScript {
     });
   }
 
+  /** Ends the node's process with an exit that counts its records. */
+  crashesAsPlanned(node: NodeId): this {
+    return this.exits(node, { crashPoint: 'before-persist', recordCount: this.#next.get(node) ?? 0 });
+  }
+
   /** Begins the node's next incarnation and boots it. */
   restarts(node: NodeId, recovered: readonly PersistRecord[], canVote = true): StepRecord {
     const incarnation = this.#incarnation(node) + 1;

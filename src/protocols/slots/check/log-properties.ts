@@ -58,6 +58,8 @@ export class LogProperties {
   readonly isBroadcast: boolean;
   readonly #window: number;
   readonly #log: LogSettings;
+  /** The processes that have ended cleanly, as "node incarnation". */
+  readonly #stopped = new Set<string>();
   #toReview = reportsPerReview;
 
   constructor({ violations, clocks, logSettings, isBroadcast, recomputeDigest, chosen }: LogPropertiesOptions) {
@@ -85,6 +87,11 @@ export class LogProperties {
     this.chosenValues.markConfigurationsKnownBelow(this.#window);
   }
 
+  /** Notes a clean end. If it comes during a sync, the disk may keep that write, which is never reported or sent. */
+  recordStop(node: NodeId, incarnation: number): void {
+    this.#stopped.add(`${node} ${incarnation}`);
+  }
+
   /** Records that an acceptor or replica starts with this disk. `held` describes the content of the disk. */
   recordBoot(
     node: NodeId,
@@ -93,7 +100,8 @@ export class LogProperties {
     origin: EvidenceRecord,
   ): Acceptor {
     const before = this.acceptors.findAcceptor(node, disk);
-    if (before !== null && !before.mayHaveLostReports && held.snapshotBelow > before.snapshotBelow) {
+    const wasStopped = this.#stopped.has(`${node} ${origin.incarnation - 1}`);
+    if (before !== null && !before.mayHaveLostReports && !wasStopped && held.snapshotBelow > before.snapshotBelow) {
       const label = this.violations.label(node);
       const known = `But it never took or received a snapshot that covers slot ${before.snapshotBelow} or higher`;
       const text =

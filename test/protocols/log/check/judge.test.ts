@@ -312,7 +312,7 @@ const cases: readonly Case[] = [
       'r2 skips slots when it restarts: it claims to have a snapshot of the slots below 9. ' +
       'But it never took or received a snapshot that covers slot 0 or higher',
     breaks: (script) => {
-      script.exits(r2, { code: 0 });
+      script.crashesAsPlanned(r2);
       script.boots(r2, [{ type: 'log-snapshot', slot: slot(9), digest: 1, text: '' }]);
     },
   },

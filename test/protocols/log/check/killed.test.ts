@@ -58,6 +58,13 @@ describe('records that are lost with a killed process', () => {
     });
   });
 
+  test.each(both)('a stop during a sync may leave a snapshot that was never reported, at level %s', (level) => {
+    const script = LogScript.served();
+    script.exits(r2, { code: 0, signal: null });
+    script.boots(r2, [{ type: 'log-snapshot', slot: slot(1), digest: 1, text: '' }]);
+    expect(verdictOf(script.told(level)).violations.map(({ property }) => property)).not.toContain('total-order');
+  });
+
   test.each(both)('a lost vote is recovered from the disk at the restart, at level %s', (level) => {
     const script = decidedWithLostVote(level);
     const values = [first, x];

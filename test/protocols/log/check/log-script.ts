@@ -216,7 +216,10 @@ export function factsIn(records: readonly TraceRecord[]): readonly TraceRecord[]
   const told: TraceRecord[] = [];
   for (const record of records) {
     if (record.kind === 'run') told.push({ ...record, preset: { ...record.preset, trace: 'decisions' } });
-    else if (record.node === null) told.push(record);
+    else if (record.kind === 'process' && 'recordCount' in record.event) {
+      const recordCount = next.get(`${record.subject} ${record.subjectIncarnation}`) ?? 0;
+      told.push({ ...record, event: { ...record.event, recordCount } });
+    } else if (record.node === null) told.push(record);
     if (record.kind !== 'step') continue;
     const { node, incarnation, atMs, input, effects, cutOff } = record;
     const facts = factsOf(input, effects, cutOff);
