@@ -53,6 +53,8 @@ export class AppliedSlots {
   /** The digests of still older snapshots, in chunks by slot. They reach at least as far back as the retired slots. */
   readonly #oldestDigests = new Map<number, Uint32Array>();
   #highestForgottenState = -1;
+  /** The lowest slot in which two logs differed before its value was known. Above it, either may be the decided one. */
+  #lowestDisputedSlot = Number.POSITIVE_INFINITY;
   highestAppliedSlot = -1;
   appliedSlotCount = 0;
 
@@ -263,13 +265,15 @@ export class AppliedSlots {
   #judgeHistory(known: SlotHistory, node: NodeId, digest: number, history: number, origin: EvidenceRecord): void {
     const { slot, historyHash, historyOrigin } = known;
     if (historyHash === history) return;
-    const below = this.slots.historyHashBelow(slot);
+    const below = slot > this.#lowestDisputedSlot ? null : this.slots.historyHashBelow(slot);
     const extendsLog = below !== null && extendHistoryHash(below, digest) === history;
     const isDecidedLog = extendsLog && known.chosen?.digest === digest;
     if (historyHash !== null && !isDecidedLog) {
+      if (extendsLog && known.chosen === null) this.#lowestDisputedSlot = slot;
       this.#reportOtherHistory(slot, historyHash, historyOrigin, node, history, origin);
       return;
     }
+    if (isDecidedLog && slot === this.#lowestDisputedSlot) this.#lowestDisputedSlot = Number.POSITIVE_INFINITY;
     // Later reports are compared with the decided log, or else with the first report.
     known.historyHash = history;
     known.historyOrigin = compactEvidence(origin);
