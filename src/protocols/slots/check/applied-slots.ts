@@ -113,7 +113,8 @@ export class AppliedSlots {
     }
     if (installed) this.#byNode.set(node, { nextSlot: slot, origin });
     this.#judgeState(slot, { value: snapshot, origin });
-    const known = this.slots.historyHashBelow(slot);
+    const isDisputed = slot > this.#lowestDisputedSlot;
+    const known = isDisputed ? null : this.slots.historyHashBelow(slot);
     if (known !== null && known !== history) {
       const who = this.violations.label(node);
       const text =
@@ -130,7 +131,7 @@ export class AppliedSlots {
         `the snapshot was made from a log with the checksum ${hexDigest(history)}, not ${hexDigest(known)}`,
       );
       this.violations.addViolation('snapshot-keeps-slots', text, first, second);
-    } else if (known === null && slot > 0) {
+    } else if (known === null && slot > 0 && !isDisputed) {
       const before = this.slots.historyOf((slot - 1) as Slot);
       if (before !== null) {
         before.historyHash = history;
@@ -273,7 +274,6 @@ export class AppliedSlots {
       this.#reportOtherHistory(slot, historyHash, historyOrigin, node, history, origin);
       return;
     }
-    if (isDecidedLog && slot === this.#lowestDisputedSlot) this.#lowestDisputedSlot = Number.POSITIVE_INFINITY;
     // Later reports are compared with the decided log, or else with the first report.
     known.historyHash = history;
     known.historyOrigin = compactEvidence(origin);

@@ -24,24 +24,26 @@ test.each([
   expect(new Set(violations.map(({ property }) => property))).toEqual(new Set(['membership']));
 });
 
-test.each([
-  ['before', ['the log of r2 differs from the decided log, in slot 1 or below']],
-  ['after', []],
-])('if the last vote arrives %s two logs differ, the checker says %j', (when, expected) => {
+test.each(['before', 'after'])('only the wrong log is blamed if the last vote arrives %s two logs differ', (when) => {
   const script = LogScript.served();
-  script.acts(r2, script.applied(0, command(1, 'put a 1')));
+  for (const node of [r1, r2]) script.acts(node, script.applied(0, command(1, 'put a 1')));
   const proposed = script.proposesLog('1.0', 1, [x]);
   script.acceptsLog(r0, proposed);
   if (when === 'before') script.acceptsLog(r1, proposed);
-  const [right, wrong, next] = [script.applied(1, x), script.applied(1, y), script.applied(2, z)];
+  const [right, wrong] = [script.applied(1, x), script.applied(1, y)];
   script.acts(r2, wrong);
   script.acts(r0, right);
   if (when === 'after') script.acceptsLog(r1, proposed);
+  script.acts(r0, { type: 'snapshot', decree: slot(2), digest: 1, history: right.history, installed: false });
   const later = script.proposesLog('1.0', 2, [z]);
   for (const node of [r0, r1]) script.acceptsLog(node, later);
+  script.acts(r1, right);
+  const next = script.applied(2, z);
   script.acts(r0, next);
   script.acts(r2, { ...next, history: extendHistoryHash(wrong.history, digestOfText(z)) });
   const texts = verdictOf(script.told('decisions')).violations.map(({ text }) => text);
-  expect(texts.filter((text) => /decided log|wrong checksum/.test(text))).toEqual(expected);
+  expect(texts.filter((text) => /decided log|wrong checksum|has a snapshot/.test(text))).toEqual([
+    'the log of r2 differs from the decided log, in slot 1 or below',
+  ]);
   expect(texts).toContainEqual(expect.stringContaining('conflicts with a log reported earlier'));
 });
