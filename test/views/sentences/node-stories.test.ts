@@ -31,7 +31,7 @@ const verbs = {
   refusal: /^rejects .*?ballot (\S+):/,
   redirect: /^cannot take /,
   vote: /^accepts .* in (?:ballot )?(\S+)$/,
-  decision: /^(?:decides |learns (?:and executes|the decision|.* for slot|that .* is decided.* in ballot))/,
+  decision: /^(?:decides |learns (?:and executes|and skips|the decision|.* for slot|that .* is decided.* in ballot))/,
   'answer sent': /^(?:answers|forwards the answer|acknowledges|tells .* is decided$)/,
   'answer received': /^(?:gets (?:the|an) answer|learns after|learns that .* (?:is|are) decided$)/,
 };
@@ -151,7 +151,7 @@ function deedsInLine(line: EventLogLine, linesOfEvent: readonly EventLogLine[]):
   const { event, node } = line;
   // "catches up" tells of several slots at once. The line of each then leaves out that it was learned.
   const isCaughtUp = linesOfEvent.some(({ text }) => text.startsWith('catches up'));
-  const text = line.text.startsWith('executes ') && isCaughtUp ? `learns and ${line.text}` : line.text;
+  const text = /^(?:executes|skips) /.test(line.text) && isCaughtUp ? `learns and ${line.text}` : line.text;
   if (node === null || !lineMatcher({ filter: '', level: 'info', node })(line)) return [];
   return Object.entries(verbs).flatMap(([kind, verb]) => {
     const [found, ballot = ''] = verb.exec(text.replace(/ \(decree \d+\)$/, '')) ?? [];
