@@ -213,13 +213,17 @@ export function withLastReports(records: readonly TraceRecord[]): readonly Trace
 /** Reduces a trace of level `steps` to level `decisions`. */
 export function factsIn(records: readonly TraceRecord[]): readonly TraceRecord[] {
   const next = new Map<string, number>();
+  const arrived = new Map<string, number>();
   const told: TraceRecord[] = [];
   for (const record of records) {
     if (record.kind === 'run') told.push({ ...record, preset: { ...record.preset, trace: 'decisions' } });
     else if (record.kind === 'process' && 'recordCount' in record.event) {
-      const recordCount = next.get(`${record.subject} ${record.subjectIncarnation}`) ?? 0;
+      // The exit still counts the records that are missing.
+      const key = `${record.subject} ${record.subjectIncarnation}`;
+      const recordCount = (next.get(key) ?? 0) + (record.event.recordCount ?? 0) - (arrived.get(key) ?? 0);
       told.push({ ...record, event: { ...record.event, recordCount } });
     } else if (record.node === null) told.push(record);
+    else arrived.set(`${record.node} ${record.incarnation}`, record.sequence + 1);
     if (record.kind !== 'step') continue;
     const { node, incarnation, atMs, input, effects, cutOff } = record;
     const facts = factsOf(input, effects, cutOff);
